@@ -2,6 +2,7 @@
 import { getOwnAddress, getPeer } from './forms.ts';
 import type { Pair } from './pair.ts';
 
+/** With three nodes, `both` hits all of them. */
 export type Target = 'active' | 'other' | 'both';
 export type Step = (pair: Pair, node: string) => Promise<unknown>;
 
@@ -15,7 +16,7 @@ export interface GateEvent {
   readonly movedVip?: string;
   /** True if the node must get the same role as with Keepalived, also before the repair. */
   readonly comparesRole?: true;
-  /** With a quorum device, the node may get this role instead. The lost quorum also stops its link monitor. */
+  /** With three votes, the node may get this role instead. The lost quorum also stops its link monitor. */
   readonly roleWithoutQuorum?: string;
   /** What the first fault of check.sh must say on that node before the repair. */
   readonly finding?: RegExp;

@@ -1,12 +1,15 @@
-// The four pairs of the gate. Each has Debian's nginx, a check script and notify scripts.
+// The clusters of the gate. Each has Debian's nginx, a check script and notify scripts.
 import type { NamedUnit } from '../../../src/keepalived/node-facts.ts';
 import { buildConfigBlock, type Instance, renderKeepalivedConf } from '../harness/keepalived-nodes.ts';
 
-export const nodes = ['lb1', 'lb2'];
+export const listNodes = ({ nodes = ['lb1', 'lb2'] }: Form): readonly string[] => nodes;
+/** Returns the other node with the highest priority. */
 export const getPeer = (node: string): string => (node === 'lb1' ? 'lb2' : 'lb1');
 export const getOwnAddress = (node: string): string => node.replace('lb', '192.0.2.');
 
 export interface Form {
+  /** The default is a pair. */
+  readonly nodes?: readonly string[];
   /** The options of kp2pcm. */
   readonly options: readonly string[];
   /** Each service has an instance of its own, and answers with the name of its node. */
@@ -44,30 +47,44 @@ const notifyScripts = ['master', 'backup', 'fault', 'stop'].map(
   (role) => `notify_${role} "/etc/keepalived/role.sh ${role.toUpperCase()}"`,
 );
 
+const restartingCheck = `if ! pidof nginx >/dev/null; then
+  systemctl start nginx
+  sleep 1
+  pidof nginx >/dev/null || systemctl stop keepalived
+fi`;
+
+/** Returns two instances in a sync group, with unicast, nopreempt and a tracked link. */
+const buildSyncGroup = (...nodes: readonly string[]): Omit<Form, 'options' | 'check' | 'checkSettings'> => ({
+  nodes,
+  services: [web, { ...web, vip: '192.0.2.51' }],
+  globalLines: buildConfigBlock('vrrp_sync_group WEB', ...buildConfigBlock('group', 'VI_1', 'VI_2')),
+  listInstanceLines: (node) =>
+    [[...trackScript, ...notifyScripts], buildConfigBlock('track_interface', 'eth0')].map((lines) => [
+      'nopreempt',
+      ...buildConfigBlock('unicast_peer', ...nodes.filter((peer) => peer !== node).map(getOwnAddress)),
+      ...lines,
+    ]),
+});
+
 export const forms: Readonly<Record<string, Form>> = {
   default: {
     options: [],
     services: [web],
-    check: `if ! pidof nginx >/dev/null; then
-  systemctl start nginx
-  sleep 1
-  pidof nginx >/dev/null || systemctl stop keepalived
-fi`,
+    check: restartingCheck,
     checkSettings: ['interval 3', 'timeout 10', 'weight -60'],
     listInstanceLines: () => [[...trackScript, ...notifyScripts]],
   },
+  'three-nodes': {
+    ...buildSyncGroup('lb1', 'lb2', 'lb3'),
+    options: [],
+    check: restartingCheck,
+    checkSettings: ['interval 3', 'timeout 10'],
+  },
   quorum: {
+    ...buildSyncGroup('lb1', 'lb2'),
     options: ['--quorum-device', 'lb3'],
-    services: [web, { ...web, vip: '192.0.2.51' }],
     check: request,
     checkSettings: ['interval 2', 'fall 2'],
-    globalLines: buildConfigBlock('vrrp_sync_group WEB', ...buildConfigBlock('group', 'VI_1', 'VI_2')),
-    listInstanceLines: (node) =>
-      [[...trackScript, ...notifyScripts], buildConfigBlock('track_interface', 'eth0')].map((lines) => [
-        'nopreempt',
-        ...buildConfigBlock('unicast_peer', getOwnAddress(getPeer(node))),
-        ...lines,
-      ]),
   },
   // nginx becomes a clone, and needs 3 s to start. haproxy follows the second VIP. The third VIP needs two more
   // units, whose checks only test them: systemd restarts api without end, and gives pool up after five seconds.
@@ -130,7 +147,7 @@ export function listKeepalivedFiles(form: Form, node: string): Record<string, st
       name: `VI_${index + 1}`,
       routerId: 51 + index,
       addresses: [`${vip}/24`],
-      priorities: { lb1: 150, lb2: 100 },
+      priorities: Object.fromEntries(listNodes(form).map((name, at) => [name, 150 - 50 * at])),
       lines: form.listInstanceLines(node)[index] ?? [],
     }),
   );

@@ -1,12 +1,11 @@
 // The rule of the gate. Each function lists what a pair does wrong, and an empty list passes.
-import { getPeer } from './forms.ts';
 
 export interface PairState {
   /** `server` is the node that has answered the client, or empty. */
   readonly vips: readonly { vip: string; holders: readonly string[]; server: string }[];
   /** The role that the notify scripts have left on each node. It is empty if the node is off. */
   readonly roles: Readonly<Record<string, string>>;
-  /** The nodes on which Keepalived is stopped, or which do not see both nodes online in the cluster. */
+  /** The nodes on which Keepalived is stopped, or which do not see all nodes online in the cluster. */
   readonly nodesOut: readonly string[];
 }
 
@@ -32,8 +31,9 @@ export function judgeRecovery(state: PairState, preempts: boolean): string[] {
       .filter(({ holders }) => holders.join() !== active)
       .map(({ vip, holders }) => `${vip} is on ${holders.join(' and ') || 'no node'}`),
     ...state.nodesOut.map((node) => `${node} is out, or sees a node that is out`),
-    ...judgeRole(state, active, 'MASTER'),
-    ...judgeRole(state, getPeer(active), 'BACKUP'),
+    ...Object.keys(state.roles).flatMap((node) =>
+      judgeRole(state, node, node === active ? 'MASTER' : 'BACKUP'),
+    ),
   ];
 }
 

@@ -11,7 +11,7 @@ import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 import { runPlainScript } from '../harness/plain-scripts.ts';
 import { startRequestLog } from '../harness/request-log.ts';
 import { startQuorumDevice } from '../services/service-pair.ts';
-import { type Form, listKeepalivedFiles, nodes, roleFile, web } from './forms.ts';
+import { type Form, listKeepalivedFiles, listNodes, roleFile, web } from './forms.ts';
 import type { PairState } from './judge.ts';
 
 /** A shutdown that takes this long has failed the gate, and ends with a power cut. */
@@ -32,6 +32,8 @@ frontend web\n bind *:8080\n http-request return status 200 content-type text/pl
 export class Pair {
   readonly cluster: LiveCluster;
   readonly form: Form;
+  /** These nodes serve the VIPs. A further machine of the cluster is the quorum device. */
+  readonly nodes: readonly string[];
   isMigrated = false;
   /** The longest shutdown in the current event. */
   shutdownMs = 0;
@@ -39,10 +41,12 @@ export class Pair {
   constructor(cluster: LiveCluster, form: Form) {
     this.cluster = cluster;
     this.form = form;
+    this.nodes = listNodes(form);
   }
 
   async startKeepalived(): Promise<void> {
-    if (this.cluster.nodes.includes('lb3')) await startQuorumDevice(this.cluster);
+    const { nodes } = this;
+    if (this.cluster.nodes.length > nodes.length) await startQuorumDevice(this.cluster);
     await Promise.all(nodes.map((node) => this.#installServices(node)));
     // With nopreempt, lb1 must be the first.
     for (const node of nodes) {
@@ -73,8 +77,8 @@ export class Pair {
       throw new Error(`collect finds other units: ${JSON.stringify(found)}`);
   }
 
-  async runOnBoth(script: string): Promise<void> {
-    await Promise.all(nodes.map((node) => this.cluster.run(node, script)));
+  async runOnAll(script: string): Promise<void> {
+    await Promise.all(this.nodes.map((node) => this.cluster.run(node, script)));
   }
 
   async shutDown(node: string): Promise<void> {
@@ -89,7 +93,7 @@ export class Pair {
   }
 
   async readState(): Promise<PairState> {
-    const { cluster, form } = this;
+    const { cluster, form, nodes } = this;
     const isIn = this.isMigrated
       ? `timeout 5 crm_mon -1 | grep -qF 'Online: [ ${nodes.join(' ')} ]'`
       : 'systemctl is-active --quiet keepalived';

@@ -3,7 +3,7 @@ import { pause } from '../harness/live-cluster.ts';
 import { measureOverlapMs, readOutages } from '../harness/request-log.ts';
 import { printLine } from '../prove/watch.ts';
 import type { GateEvent, Target } from './event.ts';
-import { getPeer, nodes } from './forms.ts';
+import { getPeer } from './forms.ts';
 import {
   allowanceMs,
   describeTimes,
@@ -67,30 +67,32 @@ export async function waitForCheckScript(pair: Pair, node: string): Promise<stri
 interface Side {
   readonly pair: Pair;
   readonly hit: readonly string[];
+  /** This node must serve if an event disables one node. */
+  readonly server: string;
 }
 
 async function chooseNodes(pair: Pair, target: Target): Promise<Side> {
   const active = getActiveNode(await pair.readState());
-  return { pair, hit: { active: [active], other: [getPeer(active)], both: nodes }[target] };
+  const hit = { active: [active], other: [getPeer(active)], both: pair.nodes }[target];
+  return { pair, hit, server: target === 'active' ? getPeer(active) : active };
 }
 
 async function judgeDuringCause(event: GateEvent, witness: Side, tested: Side): Promise<string[]> {
   const [expected, state] = await Promise.all([witness.pair.readState(), tested.pair.readState()]);
-  const [witnessNode = '', node = ''] = [witness.hit[0], tested.hit[0]];
   const faults = state.vips
     .filter(({ server }, index) => !server && expected.vips[index]?.server)
     .map(({ vip }) => `${vip} answers only with Keepalived`);
   if (event.disablesNode && tested.hit.length === 1)
     faults.push(
-      ...judgeServer(expected, getPeer(witnessNode)).map((fault) => `with Keepalived, ${fault}`),
-      ...judgeServer(state, getPeer(node)),
+      ...judgeServer(expected, witness.server).map((fault) => `with Keepalived, ${fault}`),
+      ...judgeServer(state, tested.server),
     );
   faults.push(
-    ...judgeServer({ ...state, vips: state.vips.filter(({ vip }) => vip === event.movedVip) }, getPeer(node)),
+    ...judgeServer({ ...state, vips: state.vips.filter(({ vip }) => vip === event.movedVip) }, tested.server),
   );
   // When Keepalived stops, it can kill its own STOP script before that has written the role.
   const roles = witness.hit.map((one) => (expected.nodesOut.includes(one) ? 'STOP' : expected.roles[one]));
-  const otherRole = tested.pair.form.options.includes('--quorum-device') && event.roleWithoutQuorum;
+  const otherRole = tested.pair.cluster.nodes.length > 2 && event.roleWithoutQuorum;
   for (const [at, one] of tested.hit.entries())
     if (event.comparesRole && state.roles[one] !== otherRole)
       faults.push(...judgeRole(state, one, roles[at]));

@@ -1,27 +1,30 @@
 // One round of the gate: a migration, the events, a rollback and a second migration.
-import { copyOutputToNode } from '../harness/bundle.ts';
+import { copyOutputToNode, runScriptInDirectory } from '../harness/bundle.ts';
 import { LiveCluster, pause } from '../harness/live-cluster.ts';
 import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { countHttpRequestsDuring } from '../harness/web-servers.ts';
 import { printLine } from '../prove/watch.ts';
 import { brokenService, type Target } from './event.ts';
 import { events } from './events.ts';
-import { type Form, getPeer, nodes } from './forms.ts';
+import { type Form, getPeer, listNodes } from './forms.ts';
 import { allowanceMs, getActiveNode, judgeServer } from './judge.ts';
 import { Pair } from './pair.ts';
 import { playEvent, waitForCheckScript, waitForRecovery, waitUntilFaultless } from './play-event.ts';
-import { translateForm } from './scripts.ts';
+import { regenerateForm, translateForm } from './scripts.ts';
 
 /** The steps after the events. The first rollback finds the VIPs on another node than the next migration does. */
 export const closingSteps = ['rollback-after-failover', 'migrate', 'rollback-with-late-keepalived'];
 
-async function runScriptUnderRequests(pair: Pair, script: 'migrate.sh' | 'rollback.sh'): Promise<string[]> {
+async function runScriptUnderRequests(
+  pair: Pair,
+  script: 'migrate.sh' | 'rollback.sh',
+  run = () => (script === 'migrate.sh' ? pair.migrate() : pair.runStoredScript('lb2', script)),
+): Promise<string[]> {
   const faults: string[] = [];
   let output = '';
   const watch = async ([service, ...others]: Form['services']): Promise<void> => {
     if (!service) {
-      const result = await (script === 'migrate.sh' ? pair.migrate() : pair.runStoredScript('lb2', script));
-      output = requireExitStatus(0, result);
+      output = requireExitStatus(0, await run());
       pair.isMigrated = script === 'migrate.sh';
       // Keepalived and Pacemaker may still react after the script has ended.
       return pause(4000);
@@ -58,14 +61,25 @@ async function rollBackAfterFailover(pair: Pair): Promise<string[]> {
 }
 
 async function rollBackWithLateKeepalived(pair: Pair): Promise<string[]> {
-  await pair.runOnBoth(`printf '[Service]\\nExecStartPre=/bin/sleep 6\\n' |
+  await pair.runOnAll(`printf '[Service]\\nExecStartPre=/bin/sleep 6\\n' |
     install -D -m 644 /dev/stdin /etc/systemd/system/keepalived.service.d/late.conf; systemctl daemon-reload`);
   return [...(await runScriptUnderRequests(pair, 'rollback.sh')), ...(await waitForRecovery(pair))];
 }
 
-async function playStep(step: string, witness: Pair, tested: Pair): Promise<string[]> {
+/** Runs the rollback.sh of the first migration, alone in its directory. */
+async function rollBackWithArchivedScript(pair: Pair, release?: string): Promise<string[]> {
+  const archive = translateForm(pair.form, release).filter(({ name }) => name === 'rollback.sh');
+  await copyOutputToNode(pair.cluster, 'lb2', archive, '/root/archive');
+  const run = () => runScriptInDirectory(pair.cluster, 'lb2', '/root/archive', 'rollback.sh');
+  return [...(await runScriptUnderRequests(pair, 'rollback.sh', run)), ...(await waitForRecovery(pair))];
+}
+
+async function playStep(step: string, witness: Pair, tested: Pair, release?: string): Promise<string[]> {
   if (step === 'update') await copyOutputToNode(tested.cluster, 'lb1', translateForm(tested.form));
-  if (step === 'migrate' || step === 'update') return migrate(tested);
+  if (step === 'regenerate')
+    await copyOutputToNode(tested.cluster, 'lb1', regenerateForm(tested.form, release));
+  if (['migrate', 'update', 'regenerate'].includes(step)) return migrate(tested);
+  if (step === 'archived-rollback') return rollBackWithArchivedScript(tested, release);
   if (step === 'rollback-after-failover') return rollBackAfterFailover(tested);
   if (step === 'rollback-with-late-keepalived') return rollBackWithLateKeepalived(tested);
   const [, name = '', target] = /^(.*):(active|other|both)$/.exec(step) ?? [];
@@ -74,17 +88,18 @@ async function playStep(step: string, witness: Pair, tested: Pair): Promise<stri
   return playEvent(event, target as Target, witness, tested);
 }
 
-async function printJournals({ cluster }: Pair, sinceMs: number): Promise<void> {
+async function printJournals({ cluster, nodes }: Pair, sinceMs: number): Promise<void> {
   const command = `journalctl -o short-precise --since @${Math.floor(sinceMs / 1000)}; crm_mon -1Arf`;
   for (const node of nodes) printLine((await cluster.tryRun(node, command)).stdout.replace(/^/gm, '    | '));
 }
 
 /**
  * Migrates a pair, plays the steps, and returns all faults. Nothing is cleaned between the steps.
- * @param release The checkout of another release, whose scripts are used until the step `update`.
+ * @param release The checkout of another release, whose scripts are used until the step `update` or `regenerate`.
  */
 export async function playRound(form: Form, steps: readonly string[], release?: string): Promise<string[]> {
   const name = process.env['KP2PCM_CLUSTER'] ?? `gate-${process.pid}`;
+  const nodes = listNodes(form);
   const files = translateForm(form, release);
   const clusters = await Promise.all([
     LiveCluster.boot(`${name}-k`, nodes),
@@ -93,13 +108,13 @@ export async function playRound(form: Form, steps: readonly string[], release?: 
   const [witness, tested] = [new Pair(clusters[0], form), new Pair(clusters[1], form)];
   const found: string[] = [];
   try {
-    await witness.runOnBoth('systemctl disable --now pacemaker corosync pcsd');
+    await witness.runOnAll('systemctl disable --now pacemaker corosync pcsd');
     await Promise.all([witness.startKeepalived(), tested.startKeepalived()]);
     await copyOutputToNode(tested.cluster, 'lb1', files);
     for (const step of ['migrate', ...steps]) {
       const sinceMs = Date.now();
       printLine(`== ${step}`);
-      const faults = await playStep(step, witness, tested).catch(async (error) => {
+      const faults = await playStep(step, witness, tested, release).catch(async (error) => {
         for (const pair of [witness, tested]) await printJournals(pair, sinceMs);
         throw error;
       });

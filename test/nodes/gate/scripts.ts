@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readProjectFiles } from '../../project-files.ts';
 import { CollectedNodes } from '../services/migration.ts';
-import { type Form, getOwnAddress, listKeepalivedFiles, nodes } from './forms.ts';
+import { type Form, getOwnAddress, listKeepalivedFiles, listNodes } from './forms.ts';
 
 const writeFacts = ({ units }: Form, name: string): string =>
   JSON.stringify({
@@ -10,18 +10,30 @@ const writeFacts = ({ units }: Form, name: string): string =>
     ...{ servers: [], units, programs: ['/usr/bin/systemctl'], missing: [] },
   });
 
-/** Returns the scripts that these sources, or the checkout of another release, write for a form. */
-export function translateForm(form: Form, release?: string): { name: string; text: string }[] {
-  const collected = new CollectedNodes(nodes, (node) => ({
+type Files = { name: string; text: string }[];
+
+function writeScripts(form: Form, write: (collected: CollectedNodes) => Files): Files {
+  const collected = new CollectedNodes(listNodes(form), (node) => ({
     ...listKeepalivedFiles(form, node),
     ...(form.units && { '/kp2pcm-facts.json': writeFacts(form, node) }),
   }));
   try {
-    return collected.translate(form.options, release).filter(({ name }) => name.endsWith('.sh'));
+    return write(collected).filter(({ name }) => name.endsWith('.sh'));
   } finally {
     collected.remove();
   }
 }
+
+/** Returns the scripts that these sources, or the checkout of another release, write for a form. */
+export const translateForm = (form: Form, release?: string): Files =>
+  writeScripts(form, (collected) => collected.translate(form.options, release));
+
+/** Returns the scripts that the installed package makes of the output directory of a release. */
+export const regenerateForm = (form: Form, release?: string): Files =>
+  writeScripts(form, (collected) => {
+    collected.translate(form.options, release);
+    return collected.regenerate();
+  });
 
 /** Returns a checksum of all that the result of a form depends on: its scripts, the gate and the test nodes. */
 export function identifyForm(form: Form): string {

@@ -39,6 +39,19 @@ export class CollectedNodes {
       : ['--import', getSourcePath('build/register.mjs'), getSourcePath('src/cli/main.ts')];
     const words = [...program, ...options, '-o', 'out', ...this.nodes.map((node) => `${node}/`)];
     execFileSync(process.execPath, words, { cwd: this.directory, stdio: 'pipe' });
+    return this.readOutput();
+  }
+
+  /** Installs the npm package of these sources, and writes the output directory again, as the manual does. */
+  regenerate(): { name: string; text: string }[] {
+    const script = `(cd "$1" && npm pack --pack-destination "$OLDPWD")
+      npm install --global --offline --ignore-scripts --prefix installed ./kp2pcm-*.tgz
+      installed/bin/kp2pcm regenerate out/`;
+    execFileSync('bash', ['-ec', script, 'bash', getSourcePath('')], { cwd: this.directory, stdio: 'pipe' });
+    return this.readOutput();
+  }
+
+  private readOutput(): { name: string; text: string }[] {
     const output = join(this.directory, 'out');
     return readdirSync(output).map((name) => ({ name, text: readFileSync(join(output, name), 'utf8') }));
   }
