@@ -65,7 +65,7 @@ describe.skipIf(!canRunClusterTests())('a newly migrated pair with a quorum devi
   afterAll(() => nodes?.cluster.destroy());
 
   it('gets new certificates from a reinstalled device, without a failed request', async () => {
-    const [migrate] = readCommandsOfManual('fencing.md', 'Reinstall or replace the device');
+    const migrate = `bash ${installedScripts}/migrate.sh`;
     await nodes.expectNoFailedRequest('reinstalled device', async () => {
       await nodes.reinstallDevice();
       const { status, stdout } = await nodes.run(`${migrate} --yes --step check`);
