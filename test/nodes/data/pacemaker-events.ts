@@ -102,7 +102,7 @@ export async function waitUntilProtected(pair: DataPair, primary: NodeName): Pro
 const waitForPromotion = (pair: DataPair, node: NodeName): Promise<void> =>
   pair.waitOn(node, `${holdsVip} && ${pair.product.isPrimary}`, 120);
 
-export async function movePrimary(pair: DataPair, to: NodeName): Promise<void> {
+async function movePrimary(pair: DataPair, to: NodeName): Promise<void> {
   await waitUntilProtected(pair, peerOf(to));
   expectNoLoss(
     await pair.measure('Pacemaker: planned move', async () => {
@@ -117,7 +117,7 @@ export async function movePrimary(pair: DataPair, to: NodeName): Promise<void> {
  * Breaks the replication and bans the primary. A database cancels a ban by hand. After any other ban, the cluster must
  * wait, and promote the same node again afterwards.
  */
-export async function refuseOldReplica(pair: DataPair, primary: NodeName): Promise<void> {
+async function refuseOldReplica(pair: DataPair, primary: NodeName): Promise<void> {
   const { nodes, product } = pair;
   await waitUntilProtected(pair, primary);
   expectNoLoss(
@@ -202,7 +202,7 @@ async function crashServerProcess(pair: DataPair, primary: NodeName): Promise<No
 }
 
 /** With the primary on db2, a Keepalived without nopreempt would move the VIP to the replica. */
-export async function refuseRollbackToReplica(pair: DataPair): Promise<void> {
+async function refuseRollbackToReplica(pair: DataPair): Promise<void> {
   await pair.installScripts('/root/preempt', { edit: (text) => text.replace('nopreempt', '') });
   const { status, stdout } = await pair.runScript('/root/preempt', 'rollback.sh --yes');
   assert.match(
@@ -233,6 +233,7 @@ export async function playEventsUnderPacemaker(pair: DataPair): Promise<void> {
   await cutWithPrimaryOn(pair, 'db2');
   await movePrimary(pair, 'db1');
   if ((await crashServerProcess(pair, 'db1')) === 'db1') await movePrimary(pair, 'db2');
+  if (pair.product.pace.protocol === 'redis') await refuseRollbackToReplica(pair);
   await rollBack(pair);
 }
 
