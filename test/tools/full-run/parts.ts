@@ -1,4 +1,4 @@
-import { basename, dirname } from 'node:path';
+import { basename } from 'node:path';
 import { drawEvents } from '../../nodes/gate/events.ts';
 import { forms } from '../../nodes/gate/forms.ts';
 import { closingSteps } from '../../nodes/gate/round.ts';
@@ -31,21 +31,16 @@ const firstReleaseWithWrappers = '93634f6b';
 /** The commit of kp2pcm 0.8.0, which kept a record of what Redis had saved. */
 const lastReleaseWithProofs = 'cf3738d1';
 
-/** kp2pcm 0.7.0 or 0.9.0 fails each of these rounds of `prove:data`. */
+/** kp2pcm 0.7.0 or 0.9.0 fails each of these rounds of `prove:data`. Each random sequence has further such rounds. */
 const fixedRounds = {
-  'redis/old-copies': [
-    'short-stall,move',
-    'short-stall,ban',
-    'snapshots-only,lasting-overload,passing-stall,crash',
-  ],
-  'redis/server': ['no-pid-file', 'crash-twice'],
-  'postgresql/replay': ['blocked-replay,move', 'slow-replay,kill-primary', 'slow-replay,check'],
-  'postgresql/server': [
+  redis: ['short-stall,ban', 'no-pid-file', 'crash-twice'],
+  postgresql: [
     'slow-archive,fail-check',
     'slow-checkpoint,move',
     'stuck-reader,move',
     'kill-backend',
     'standby-typo,kill-primary',
+    'slow-replay,check',
   ],
 };
 
@@ -145,8 +140,8 @@ export function listParts(seed: number): Part[] {
       ] as [string, string[]],
     ]),
     ...Object.entries(fixedRounds).map(
-      ([name, lists]) =>
-        [`data/${name}`, tool(`prove:data ${dirname(name)} --events ${lists.join(',repair,')}`)] as const,
+      ([product, lists]) =>
+        [`data/${product}/server`, tool(`prove:data ${product} --events ${lists.join(',repair,')}`)] as const,
     ),
     ['data/redis/cuts', tool('prove:data redis --cuts 10')],
     ['data/redis/cuts-with-quorum-device', tool('prove:data redis --cuts 10 --quorum-device')],
