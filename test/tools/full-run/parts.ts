@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { listCuts } from '../../nodes/data/sequence.ts';
 import { drawEvents } from '../../nodes/gate/events.ts';
 import { forms } from '../../nodes/gate/forms.ts';
 import { closingSteps } from '../../nodes/gate/round.ts';
@@ -43,6 +44,12 @@ const fixedRounds = {
     'slow-replay,check',
   ],
 };
+
+const roundsWithQuorumDevice = ['move,switch-restart,kill-primary', 'kill-primary'];
+
+/** Redis also gets ten cuts of the network, after the rounds. */
+const joinRounds = (product: string, lists: readonly string[]): string =>
+  [...lists, ...(product === 'redis' ? [listCuts(10).join()] : [])].join(',repair,');
 
 /** Lists the test files that import all-inputs.ts, or a module that does. */
 function listTestsWithMoreInputs(files: ReturnType<typeof readProjectFiles>): string[] {
@@ -121,9 +128,7 @@ export function listParts(seed: number): Part[] {
       ] as const,
       [
         `data/${product}/quorum-device`,
-        tool(
-          `prove:data ${product} --events move,switch-restart,kill-primary,repair,kill-primary --quorum-device`,
-        ),
+        tool(`prove:data ${product} --events ${joinRounds(product, roundsWithQuorumDevice)} --quorum-device`),
       ] as const,
       [`data/${product}/reset`, tool(`prove:data ${product} --events switch-reset --watchdog`)] as const,
       [
@@ -141,10 +146,11 @@ export function listParts(seed: number): Part[] {
     ]),
     ...Object.entries(fixedRounds).map(
       ([product, lists]) =>
-        [`data/${product}/server`, tool(`prove:data ${product} --events ${lists.join(',repair,')}`)] as const,
+        [
+          `data/${product}/server`,
+          tool(`prove:data ${product} --events ${joinRounds(product, lists)}`),
+        ] as const,
     ),
-    ['data/redis/cuts', tool('prove:data redis --cuts 10')],
-    ['data/redis/cuts-with-quorum-device', tool('prove:data redis --cuts 10 --quorum-device')],
     [
       'data/redis/update',
       ['test/tools/with-release.sh', firstReleaseWithData, ...tool('prove:data redis --update')],
