@@ -70,10 +70,17 @@ function listPartsOfGate(seed: number): Part[] {
       lastReleaseWithHiddenDropIn,
       ...tool(`gate ${name} ${steps}`),
     ];
+    const updateFrom = (commit: string): string[] => [
+      'test/tools/with-release.sh',
+      commit,
+      ...tool(`gate ${name} regenerate archived-rollback`),
+    ];
     const commands = {
       [name]: name === 'managed' ? afterUpdate : round,
       ...(['default', 'managed'].includes(name) && {
         [`${name}-debian-13`]: ['env', 'KP2PCM_SUITE=trixie', ...round],
+        [`${name}-from-0.8.0`]: updateFrom(lastReleaseWithVisibleCommands),
+        [`${name}-from-0.9.0`]: updateFrom(lastReleaseWithHiddenDropIn),
       }),
     };
     return Object.entries(commands).map(([part, command]) => ({
