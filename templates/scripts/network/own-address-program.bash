@@ -39,14 +39,15 @@ should_have_address() { # INTERFACE
 
 # Sorts the interfaces of the cluster: `addressed` have an address that is no VIP, and `bare` should have one.
 inspect_interfaces() {
-  local interface vips
+  local interface vips numbered
   addressed='' bare=''
   # For IPv6 VIPs, Keepalived needs only the link-local address, which comes with the link.
   vips=$(read_resource_parameters '(retry-)?IPaddr2?|vip|address(es)?' ip | grep -oE '([0-9]+\.){3}[0-9]+') || return 0
+  numbered=$(ip -o -4 addr show scope global | awk '{ print $2, $4 }' | grep -vwF "$vips" | cut -d ' ' -f 1)
+  for interface in $numbered; do had_address[$interface]=yes; done
   while read -r interface; do
     if ip -o -4 addr show dev "$interface" scope global | awk '{ print $4 }' | grep -qvwF "$vips"; then
       addressed+=" $interface"
-      had_address[$interface]=yes
     elif should_have_address "$interface"; then
       bare+=" $interface"
     fi

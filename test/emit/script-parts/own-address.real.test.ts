@@ -49,7 +49,7 @@ describe.skipIf(!requireRoot('network namespaces') || !requireTool('ip'))('kp2pc
     [
       'stands by',
       'a later interface loses its address',
-      'bridge; add IPaddr2 10.0.0.50 br0; ip addr add 10.0.0.5/24 dev br0; has_lost_address; ip addr flush br0',
+      'watch eth0; bridge; ip addr add 10.0.0.5/24 dev br0; has_lost_address; add IPaddr2 10.0.0.50 br0; ip addr flush br0',
     ],
     [
       'serves',
