@@ -16,7 +16,7 @@ print_own_address_unit() {
   printf '%s\n' '[Unit]' 'Description=kp2pcm: keeps the VIPs off this node while it lacks its own address' \
     After=network-online.target 'Before=corosync.service sbd.service' '[Service]' \
     'ExecStartPre=/usr/local/sbin/kp2pcm-own-address defer' 'ExecStart=/usr/local/sbin/kp2pcm-own-address watch' \
-    RuntimeDirectory=kp2pcm-own-address Restart=always RestartSec=5s
+    RuntimeDirectory=kp2pcm-own-address RuntimeDirectoryPreserve=restart Restart=always RestartSec=5s
 }
 
 # An interface that has no IPv4 address of its own now is unnumbered by design.

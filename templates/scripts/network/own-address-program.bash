@@ -5,8 +5,8 @@
 settings=/etc/kp2pcm-own-address.conf
 deferred=/run/kp2pcm-deferred-start
 lost=/run/kp2pcm-own-address/lost # While the address is missing, this file names the interfaces for check.sh.
+had_address=/run/kp2pcm-own-address/had-address # These files outlast a restart of the service.
 cib=/var/lib/pacemaker/cib/cib.xml
-declare -A had_address=()
 
 read_setting() { sed -n "s/^$1 //p" "$settings"; } # KEY
 
@@ -34,7 +34,7 @@ should_have_address() { # INTERFACE
   link=$(ip -o -d link show dev "$1")
   [[ $link == *LOWER_UP* && ($link != *' master '* || $link == *vrf_slave*) ]] &&
     ! read_setting unnumbered | grep -qxF "$1" &&
-    { [[ -n ${had_address[$1]} ]] || read_setting numbered | grep -qxF "$1"; }
+    { [[ -e $had_address-$1 ]] || read_setting numbered | grep -qxF "$1"; }
 }
 
 # Sorts the interfaces of the cluster: `addressed` have an address that is no VIP, and `bare` should have one.
@@ -44,7 +44,7 @@ inspect_interfaces() {
   # For IPv6 VIPs, Keepalived needs only the link-local address, which comes with the link.
   vips=$(read_resource_parameters '(retry-)?IPaddr2?|vip|address(es)?' ip | grep -oE '([0-9]+\.){3}[0-9]+') || return 0
   numbered=$(ip -o -4 addr show scope global | awk '{ print $2, $4 }' | grep -vwF "$vips" | cut -d ' ' -f 1)
-  for interface in $numbered; do had_address[$interface]=yes; done
+  for interface in $numbered; do : >"$had_address-$interface"; done
   while read -r interface; do
     if ip -o -4 addr show dev "$interface" scope global | awk '{ print $4 }' | grep -qvwF "$vips"; then
       addressed+=" $interface"
@@ -124,6 +124,7 @@ case $1 in
     touch "$deferred" && systemctl stop --no-block corosync.service
     ;;
   watch)
+    rm -f "$lost"
     if [[ -e $deferred ]]; then start_deferred_cluster; fi
     if has_lost_address; then stand_by_until_address_returns; else end_standby; fi
     # The second look lets a network manager replace an address.

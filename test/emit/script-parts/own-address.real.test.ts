@@ -48,8 +48,8 @@ describe.skipIf(!requireRoot('network namespaces') || !requireTool('ip'))('kp2pc
     ['serves', 'the address has moved to a bridge', 'watch eth0; bridge; ip addr add 10.0.0.5/24 dev br0'],
     [
       'stands by',
-      'a later interface loses its address',
-      'watch eth0; bridge; ip addr add 10.0.0.5/24 dev br0; has_lost_address; add IPaddr2 10.0.0.50 br0; ip addr flush br0',
+      'a later interface loses the address that an earlier process saw',
+      'watch eth0; bridge; ip addr add 10.0.0.5/24 dev br0; (has_lost_address); add IPaddr2 10.0.0.50 br0; ip addr flush br0',
     ],
     [
       'serves',
