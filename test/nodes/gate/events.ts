@@ -1,6 +1,7 @@
 import { createSeededRandom, toShuffled } from '../prove/random-numbers.ts';
 import { breakService, brokenService, crash, type GateEvent, run, type Step, takeNodeOut } from './event.ts';
 import { web } from './forms.ts';
+import { maintenanceEvents } from './maintenance-events.ts';
 import { serviceEvents } from './service-events.ts';
 
 const powerOn: Step = ({ cluster }, node) => cluster.powerOn(node);
@@ -12,6 +13,9 @@ const changeInterface = (from: string, to: string, commands: string): Step =>
     `${commands}; sed -i s/${from}/${to}/ /etc/keepalived/keepalived.conf; systemctl restart keepalived`,
     `${commands}; crm_resource -r vip-${web.vip} -p nic -v ${to}; crm_resource -r interface-eth0 -p interface -v ${to}`,
   );
+
+const renameInterface = (from: string, to: string): Step =>
+  changeInterface(from, to, `ip link set ${from} down; ip link set ${from} name ${to}; ip link set ${to} up`);
 
 export const events: Readonly<Record<string, GateEvent>> = {
   reboot: { cause: (pair, node) => pair.shutDown(node), repair: powerOn, disablesNode: true },
@@ -63,6 +67,7 @@ export const events: Readonly<Record<string, GateEvent>> = {
     only: { target: 'active', forms: ['default', 'managed'] },
   },
   ...serviceEvents,
+  ...maintenanceEvents,
   bridge: {
     cause: changeInterface(
       'eth0',
@@ -71,6 +76,20 @@ export const events: Readonly<Record<string, GateEvent>> = {
       ip -4 address flush eth0; ip link set eth0 master br0; ip address add $own dev br0`,
     ),
     repair: changeInterface('br0', 'eth0', `ip link delete br0; ${restoreAddress}`),
+    only: { target: 'both', forms: ['default'] },
+  },
+  // The interface is newer than the migration. lb2 must stay in FAULT over a restart, such as one by needrestart.
+  'renamed-interface': {
+    cause: async (pair, node) => {
+      await renameInterface('eth0', 'lan0')(pair, node);
+      const restart = 'sleep 8; ip address del $own dev lan0; sleep 5; systemctl restart';
+      if (node === 'lb2') await run(`${restart} keepalived`, `${restart} kp2pcm-own-address`)(pair, node);
+    },
+    repair: async (pair, node) => {
+      await run('ip address replace $own brd + dev lan0; sleep 8')(pair, node);
+      await renameInterface('lan0', 'eth0')(pair, node);
+    },
+    comparesRole: true,
     only: { target: 'both', forms: ['default'] },
   },
   // A VIP that the plan does not have must not count as the node's own address.
