@@ -66,11 +66,23 @@ async function rollBackWithLateKeepalived(pair: Pair): Promise<string[]> {
   return [...(await runScriptUnderRequests(pair, 'rollback.sh')), ...(await waitForRecovery(pair))];
 }
 
-/** Runs the rollback.sh of the first migration, alone in its directory. */
+/**
+ * Runs the rollback.sh of the first migration, alone in its directory. If an update has changed the plan ID, that script
+ * must refuse. The archive then gets the script of the update, as the manual says.
+ */
 async function rollBackWithArchivedScript(pair: Pair, release?: string): Promise<string[]> {
+  const { cluster } = pair;
+  const [directory, stored] = ['/root/archive', '/var/lib/kp2pcm/cluster/scripts/rollback.sh'];
   const archive = translateForm(pair.form, release).filter(({ name }) => name === 'rollback.sh');
-  await copyOutputToNode(pair.cluster, 'lb2', archive, '/root/archive');
-  const run = () => runScriptInDirectory(pair.cluster, 'lb2', '/root/archive', 'rollback.sh');
+  await copyOutputToNode(cluster, 'lb2', archive, directory);
+  const run = () => runScriptInDirectory(cluster, 'lb2', directory, 'rollback.sh');
+  const readPlanId = (path: string): Promise<string> => cluster.run('lb2', `grep ^PLAN_ID= ${path}`);
+  if ((await readPlanId(`${directory}/rollback.sh`)) !== (await readPlanId(stored))) {
+    const refusal = requireExitStatus(1, await run());
+    printLine(refusal);
+    if (!refusal.includes(stored)) return ['the outdated rollback.sh does not name the right one'];
+    await cluster.run('lb2', `cp ${stored} ${directory}`);
+  }
   return [...(await runScriptUnderRequests(pair, 'rollback.sh', run)), ...(await waitForRecovery(pair))];
 }
 
