@@ -166,6 +166,7 @@ change_plain_world() { # ARGUMENT...
     'systemctl start keepalived.service') start_keepalived ;;
     'systemctl enable --now keepalived') act_as systemctl enable keepalived.service && start_keepalived ;;
     'systemctl reload keepalived.service') load_keepalived_conf reloads ;;
+    'systemctl kill --kill-who=main --signal=HUP keepalived.service') load_keepalived_conf reloads ;;
     'ip -4 route show '*) echo '192.0.2.0/24 scope link' ;;
     'ip -o route get '*) if is_listed local-addresses "$STUB_NODE $last"; then echo "local $last"; fi ;;
     'systemd-run '*.guard) rm "$last" ;; # The guard begins by deleting its own file.

@@ -51,6 +51,15 @@ describe('the plain rollback.sh starts the MASTER without its notify script, and
     expect(world.listLeftoverFiles()).toEqual([]);
   }
 
+  function expectQuietSecondRun(world: PlainWorld): void {
+    expect(world.run('rollback.sh')).toEqual({
+      status: 1,
+      output: expect.stringContaining('run rollback.sh again'),
+    });
+    world.removeInjectedFault();
+    expectQuietRollback(world);
+  }
+
   it('if no command fails', () => expectQuietRollback(copyForTest(migrated)));
 
   it('if Keepalived takes the VIP later than an election needs', () => {
@@ -69,16 +78,25 @@ describe('the plain rollback.sh starts the MASTER without its notify script, and
     'mount --bind /run/kp2pcm-quiet-start/1 /etc/keepalived/keepalived.conf',
     'systemctl start keepalived.service',
     'umount --lazy /etc/keepalived/keepalived.conf',
-    'systemctl reload keepalived.service',
   ])('in a second run, after a failure of %s', (command) => {
     const world = copyForTest(migrated);
     world.injectFault(`lb1: ${command}`);
-    expect(world.run('rollback.sh')).toEqual({
-      status: 1,
-      output: expect.stringContaining('run rollback.sh again'),
-    });
-    world.removeInjectedFault();
+    expectQuietSecondRun(world);
+  });
+
+  it('with a signal, if the reload fails', () => {
+    const world = copyForTest(migrated);
+    world.injectFault('lb1: systemctl reload keepalived.service');
     expectQuietRollback(world);
+  });
+
+  it('in a second run, if the reload and the signal both fail', () => {
+    const world = copyForTest(migrated);
+    world.writeFile(
+      'fault-before',
+      `case "$name $*" in 'systemctl reload '* | *--signal=HUP*) stub_status=1 ;; esac\n`,
+    );
+    expectQuietSecondRun(world);
   });
 });
 
