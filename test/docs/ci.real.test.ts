@@ -176,8 +176,10 @@ describe.skipIf(!isReady)('the CI examples in docs/guide/ci.md:', () => {
       const [, kp2pcmComment = '', ...more] = service.comments.map(({ body }) => body);
       expect(more).toEqual([]);
       expect(kp2pcmComment).toContain('3 of 3 clusters have changes.\n');
-      expect(kp2pcmComment.match(/Another version of kp2pcm wrote the new files/g)).toHaveLength(3);
-      expect(kp2pcmComment.match(/Script code has changed in .*rollback\.sh/g)).toHaveLength(3);
+      expect(kp2pcmComment).toMatch(
+        /#### For all these clusters\n\n- Another version of kp2pcm wrote the new files.*\n- Script code has changed in .*rollback\.sh/,
+      );
+      expect(kp2pcmComment.match(/Another version of kp2pcm|Script code has changed/g)).toHaveLength(2);
     },
   );
 
