@@ -154,9 +154,9 @@ async function runUnnoticedScript(script: 'migrate.sh' | 'rollback.sh', unitStat
   );
 }
 
-try {
+/** Plays the events under both systems, and leaves the pair under Keepalived. */
+async function playRound(): Promise<void> {
   const chosen = events.filter(({ title }) => new RegExp(options.only).test(title));
-  await startServicePair(cluster, variant);
   let plan = await migration.translate(release);
   const ownSettings = await readUnits('Restart,RestartUSec,DropInPaths');
   if (!options['without-keepalived']) for (const event of chosen) await play('Keepalived', event, plan);
@@ -172,6 +172,12 @@ try {
   await runUnnoticedScript('rollback.sh', 'enabled');
   const settings = await readUnits('Restart,RestartUSec,DropInPaths');
   check(settings === ownSettings, `rollback.sh: the units have their own settings: ${settings}`);
+}
+
+try {
+  await startServicePair(cluster, variant);
+  // The moment of a failure changes its downtime by about a second, so one round is not enough for the manual.
+  for (let round = 0; round < (options.record ? 3 : 1); round++) await playRound();
   if (options.record) publishResults('advised', rows);
 } finally {
   migration.remove();

@@ -8,7 +8,7 @@
 // KP2PCM_RELEASE=CHECKOUT uses the built command of another release, and KP2PCM_SUITE=trixie selects Debian 13.
 //
 // By default, it plays fixed events with nginx and haproxy, and also checks the estimates of the report.
-//   --record               Writes the results into docs/reference/measured.md.
+//   --record               Plays three rounds, and writes the results into docs/reference/measured.md.
 //   --without-keepalived   Plays the events only under Pacemaker.
 //   --only PATTERN         Plays only the events whose titles match.
 //   --three-nodes          Uses three nodes and no quorum device.
