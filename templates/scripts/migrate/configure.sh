@@ -31,12 +31,27 @@ queue_plan_command() { # PROGRAM WORD...
 # awaits_agents, uses --force for the agents that the prepare step may install.
 has_unvalidated_resources=no
 queue_pcs_command() { # CIB-FILE PCS-ARGUMENT...
-  if [[ "${awaits_agents:-} $2 $3" == yes\ @(resource|stonith)\ create && ($5 == ocf:kp2pcm:* || -n ${option[install]:-}) ]]; then
+  local agent=${planned["agent ${4:-}"]:-}
+  if [[ "$2 $3" == @(resource|stonith)\ create ]] && is_agent_awaited "$5"; then
     has_unvalidated_resources=yes
     queue_cib_command pcs --force -f "$@"
+  elif [[ "$2 $3 $agent" == resource\ clone\ ocf:+([[:alnum:]_.:-]) ]] && is_agent_awaited "$agent"; then
+    # Even with --force, pcs 0.11.5 refuses to clone a resource without its agent. Pacemaker's test agent stands in.
+    queue_change_of_agent "$1" "$4" ocf:pacemaker:Stateful
+    queue_cib_command pcs -f "$@"
+    queue_change_of_agent "$1" "$4" "$agent"
   else
     queue_cib_command pcs -f "$@"
   fi
+}
+
+is_agent_awaited() { [[ ${awaits_agents:-} == yes && ($1 == ocf:kp2pcm:* || -n ${option[install]:-}) ]]; } # AGENT
+
+queue_change_of_agent() { # CIB-FILE RESOURCE ocf:PROVIDER:TYPE
+  local provider type
+  IFS=: read -r _ provider type <<<"$3"
+  queue_cib_command env CIB_file="$1" cibadmin --modify --scope resources \
+    --xml-text "<primitive id=\"$2\" provider=\"$provider\" type=\"$type\"/>"
 }
 
 run_with_pcs_python_interpreter() { # OPTION...
@@ -59,7 +74,8 @@ run_queued_commands() {
 }
 
 hide_warnings_about_old_agents() {
-  if [[ ${awaits_agents:-} == yes ]]; then sed -E '/^Warning: (invalid|required) resource option/d'; else cat; fi
+  local warnings='(invalid|required) resource option|.* is not a valid operation name'
+  if [[ ${awaits_agents:-} == yes ]]; then sed -E "/^Warning: ($warnings)/d"; else cat; fi
 }
 
 # Removes what pcs says about settings that kp2pcm has chosen on purpose. Its errors and other warnings stay.
