@@ -14,7 +14,7 @@ queue_nfs_server_creation() { # CIB-FILE PCS-ARGUMENT...
   for word in "${@:2}"; do
     if [[ $word != nfs_server_scope=* ]] || ! nfsserver_lacks_scope_parameter; then words+=("$word"); fi
   done
-  queue_cib_command pcs -f "$1" "${words[@]}"
+  queue_pcs_command "$1" "${words[@]}"
 }
 
 # Prints options that make crm_simulate assume that the NFS server is stopped on the BACKUP nodes. In reality, it may
