@@ -53,7 +53,6 @@ export const tiers: readonly Tier[] = [
       ['three or four nodes', ({ nodes }) => nodes.length === 3 || nodes.length === 4],
       ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
       ['fencing', ({ cluster }) => cluster.fencing !== 'none'],
-      ['LVS', ({ balancers = [] }) => balancers.length > 0],
       ['disks and NFS', (plan) => getResourceLookupTables(plan).services.some(isStorage)],
       ['`vrrp_strict` or `no_accept`', usesRule('no-accept')],
       ['`use_vmac` or `use_ipvlan`', hasVirtualInterface],
@@ -70,6 +69,11 @@ export const tiers: readonly Tier[] = [
       ['managed services', (plan) => !getResourceLookupTables(plan).services.every(isStorage)],
       ['databases and DRBD', ({ followed = [] }) => followed.length > 0],
     ],
+  },
+  {
+    name: 'Experimental',
+    meaning: 'Fails its live test because of [a known fault](docs/guide/troubleshooting.md#known-faults)',
+    features: [['LVS', ({ balancers = [] }) => balancers.length > 0]],
   },
   {
     name: 'Experimental',
