@@ -72,7 +72,7 @@ export const tiers: readonly Tier[] = [
   },
   {
     name: 'Experimental',
-    meaning: 'Fails its live test because of [a known fault](docs/guide/troubleshooting.md#known-faults)',
+    meaning: 'Fails its live test because of a known fault',
     features: [['LVS', ({ balancers = [] }) => balancers.length > 0]],
   },
   {
