@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
+import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
 import {
   buildConfigBlock,
   type Setup,
@@ -163,7 +163,7 @@ describe.skipIf(!canRunClusterTests())('a pair with a notify script and a manage
   it('keeps the VIP with a broken service because of its small weight, which is CRITICAL for check.sh', async () => {
     const configuration = '/etc/haproxy/haproxy.cfg';
     await cluster.run('lb1', `mv ${configuration} /root; systemctl stop haproxy`);
-    const { stdout } = await cluster.tryRun('lb1', 'bash /var/lib/kp2pcm/cluster/scripts/check.sh --brief');
+    const { stdout } = await runScript(cluster, 'lb1', 'check.sh', '--brief');
     expect(stdout).toMatch(/^CRITICAL - haproxy is down on lb1/);
     await waitForIdleCluster();
     await cluster.run(
