@@ -129,7 +129,7 @@ export const rounds: readonly Round[] = [
       },
       {
         what: 'a service does not move with its VIP',
-        edit: replace(/(group add VI_5 \S+) nginx/, '$1\n  pcs constraint location nginx avoids lb2'),
+        edit: afterwards('pcs constraint location nginx avoids lb2; pcs resource group remove VI_5 nginx'),
         event: leaves,
         reason: /^lb2 holds 192\.0\.2\.15 without the unit nginx/,
       },
