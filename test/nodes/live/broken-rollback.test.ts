@@ -92,7 +92,8 @@ describe.skipIf(!canRunClusterTests())(
       );
       await waitForVipOnNode(cluster, vipOfLb1, 'lb2');
       await waitForVipOnNode(cluster, vipOfLb2, 'lb1');
-      await breakAt(goSignal, 15);
+      // No VIP moves until a timer gives Keepalived its real configuration back, after about 90 s.
+      await breakAt(goSignal, 90 + 15);
       await cluster.runOnAll('! ip -o address show dev lo | grep 192.0.2');
       await waitForVipsOnPreferredNodes(cluster, setup);
     });
