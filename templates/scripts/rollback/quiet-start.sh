@@ -9,10 +9,11 @@ add_hook displaced_group find_displaced_group
 # held_before[NODE] lists the VIPs that the node held when the rollback turned its notify scripts off.
 declare -A held_before=()
 
-list_vips_on_node() { # NODE
-  local resource
+list_vips_on_node() { # NODE [with-placeholders]
+  local resource holder
   for resource in "${resources[@]}"; do
-    if [[ -n ${plan["group $resource"]:-} && ${holders[$resource]:-} == "$1" ]]; then printf '%s ' "$resource"; fi
+    holder=${holders[$resource]:-${2:+${placeholders[$resource]:-}}}
+    if [[ -n ${plan["group $resource"]:-} && $holder == "$1" ]]; then printf '%s ' "$resource"; fi
   done
 }
 
@@ -27,17 +28,19 @@ find_displaced_group() {
 }
 
 list_addresses_held_elsewhere() { # NODE
-  local resource
+  local resource holder
   for resource in "${resources[@]}"; do
-    if [[ " ${holders[$resource]:-$1} " != *" $1 "* ]]; then printf '%s ' "${plan["key $resource $1"]:-}"; fi
+    holder=${holders[$resource]:-${placeholders[$resource]:-$1}}
+    if [[ " $holder " != *" $1 "* ]]; then printf '%s ' "${plan["key $resource $1"]:-}"; fi
   done
 }
 
 suppress_notify_scripts_at_start() {
-  local node
+  local node held
   for node in "${reachable_nodes[@]}"; do
-    if [[ -z $(list_vips_on_node "$node") ]] || runs_keepalived "$node"; then continue; fi
-    held_before[$node]=$(list_vips_on_node "$node")
+    held=$(list_vips_on_node "$node" with-placeholders) # An interrupted rollback may have moved the VIPs to lo.
+    if [[ -z $held ]] || runs_keepalived "$node"; then continue; fi
+    held_before[$node]=$held
     run on_node "$node" node_disable_notify_scripts "$KEEPALIVED_UNIT" "$TAKEOVER" "$(list_addresses_held_elsewhere "$node")" ||
       warn "Keepalived runs any notify scripts when it starts on $node, and may take the VIPs of a slower node." \
         "Services may be down for a few seconds."

@@ -35,3 +35,18 @@ it('a rollback slows down an instance whose list of VIPs is on one line', () => 
   const instance = 'vrrp_instance V {\nvirtual_router_id 5\nvirtual_ipaddress { 192.0.2.50/24 }\n}\n';
   expect(slowDown(instance)).toContain('advert_int 40');
 });
+
+it.each([
+  ['on their interfaces', 'holders=([a]=lb1 [b]=lb2) placeholders=()'],
+  ['on lo of one node', 'holders=([b]=lb2) placeholders=([a]=lb1)'],
+  ['on lo of both nodes', 'holders=() placeholders=([a]=lb1 [b]=lb2)'],
+])('a rollback changes the configuration of both active nodes if the VIPs are %s', (_, places) => {
+  const script = `set -eu; add_hook() { :; }\n${getScriptPart('quiet-start')}
+    runs_keepalived() { false; }; run() { echo "$2 waits for $6"; }
+    resources=(a b) reachable_nodes=(lb1 lb2 lb3) KEEPALIVED_UNIT=keepalived TAKEOVER=4
+    declare -A ${places} plan=(['group a']=A ['group b']=B ['key a lb2']=192.0.2.50 ['key b lb1']=192.0.2.60)
+    suppress_notify_scripts_at_start`;
+  expect(execFileSync('bash', ['-c', script], { encoding: 'utf8' })).toBe(
+    'lb1 waits for 192.0.2.60 \nlb2 waits for 192.0.2.50 \n',
+  );
+});

@@ -40,7 +40,7 @@ describe.skipIf(!canRunClusterTests())(
     });
 
     /** Breaks the connection, and watches the VIPs for longer than an election takes. Returns the output of the script. */
-    async function breakAt(pattern: RegExp, watchS: number): Promise<string> {
+    async function breakAt(pattern: RegExp, watchS: number, { movesVips = false } = {}): Promise<string> {
       let output = '';
       const pings = await pingDuring(cluster, pattern.source, [vipOfLb1, vipOfLb2], async () => {
         const { stdout, stderr } = await workstation.runUntilBreak(rollback, pattern, { delayMs: 150 });
@@ -50,7 +50,8 @@ describe.skipIf(!canRunClusterTests())(
       });
       for (const { lost, twoOwnersMs } of pings) {
         expect.soft(lost).toBe(0);
-        expect.soft(twoOwnersMs).toBeLessThan(4000);
+        if (movesVips) expect.soft(twoOwnersMs).toBeLessThan(4000);
+        else expect.soft(twoOwnersMs).toBe(0);
       }
       return output;
     }
@@ -93,7 +94,7 @@ describe.skipIf(!canRunClusterTests())(
       await waitForVipOnNode(cluster, vipOfLb1, 'lb2');
       await waitForVipOnNode(cluster, vipOfLb2, 'lb1');
       // No VIP moves until a timer gives Keepalived its real configuration back, after about 90 s.
-      await breakAt(goSignal, 90 + 15);
+      await breakAt(goSignal, 90 + 15, { movesVips: true });
       await cluster.runOnAll('! ip -o address show dev lo | grep 192.0.2');
       await waitForVipsOnPreferredNodes(cluster, setup);
     });
