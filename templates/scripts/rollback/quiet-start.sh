@@ -19,9 +19,10 @@ list_vips_on_node() { # NODE [with-placeholders]
 
 # Prints a group that is not on its preferred node. A group that follows a primary prefers none.
 find_displaced_group() {
-  local group node
+  local group vip node
   for group in "${moving_groups[@]}"; do
-    node=${holders[${plan["members $group"]%% *}]:-}
+    vip=${plan["members $group"]%% *}
+    node=${holders[$vip]:-${placeholders[$vip]:-}}
     if [[ -z $node || -n ${plan["follows $group"]:-} ]]; then continue; fi
     if [[ $node != "$(find_preferred_node "$group")" ]]; then echo "$group" && return 0; fi
   done
@@ -110,6 +111,8 @@ node_list_files_to_hide() { # UNIT
 node_disable_notify_scripts() { # UNIT FAILOVER-SECONDS "VIP-ON-ANOTHER-NODE..."
   local list files file elsewhere='' count=0 directory=/run/kp2pcm-quiet-start
   node_restore_notify_scripts "$1" reload
+  # If an earlier attempt has started Keepalived, its scripts may have stopped a service, which notify_master must start.
+  if grep -qsx ': Keepalived has started' /run/kp2pcm.undo; then return 0; fi
   list=$(node_list_files_to_hide "$1") || return 1
   mapfile -t files <<<"$list"
   # The real configuration must be back before the wait of a slowed instance ends.

@@ -92,6 +92,7 @@ node_start_keepalived_when_all_ready() { # UNIT ID-OF-THIS-ATTEMPT
   # A starting Keepalived sends traffic to all LVS real servers, even dead ones, until it has checked them. So with LVS,
   # start it through a helper function that sets the weight of the dead servers to 0.
   $(compgen -A function node_start_lvs_without_failed_servers) systemctl start "$1"
+  if [[ -e /run/kp2pcm.undo ]]; then echo ': Keepalived has started' >>/run/kp2pcm.undo; fi
   timeout 2 attrd_updater --private --name kp-rollback --update "$2" &>/dev/null || true
 }
 

@@ -262,6 +262,23 @@ describe('for a plan with notify scripts,', () => {
   );
 
   it.each([
+    ['hides the notify scripts if no earlier attempt', 'true', ['lb1']],
+    [
+      'lets notify_master run if an earlier attempt',
+      'run_synchronized_on_nodes 1 lb1 node_start_keepalived_when_all_ready keepalived.service 1',
+      [],
+    ],
+  ])('a continued rollback %s has started Keepalived', (_, attempt, hiddenOn) => {
+    const world = registerForCleanup(new StubCorosyncCluster(plan));
+    world.writeFile('etc/lb1/keepalived.conf', 'notify_master a\n');
+    world.writeFile('undo-lb1', '# 192.0.2.50\n');
+    world.callScriptFunctions('rollback.sh', attempt);
+    world.setKeepalivedUnitState('inactive', 'disabled');
+    world.callScriptFunctions('rollback.sh', hideScripts);
+    expect(world.listCalls('mount').map(({ node }) => node)).toEqual(hiddenOn);
+  });
+
+  it.each([
     ['only reloads Keepalived if a VIP is down that keepalived.conf does not mention', '()', 'reload'],
     [
       'restarts Keepalived if a VIP is down that keepalived.conf mentions',
