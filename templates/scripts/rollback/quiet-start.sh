@@ -111,10 +111,13 @@ node_list_files_to_hide() { # UNIT
 node_disable_notify_scripts() { # UNIT FAILOVER-SECONDS "VIP-ON-ANOTHER-NODE..."
   local list files file elsewhere='' count=0 directory=/run/kp2pcm-quiet-start
   node_restore_notify_scripts "$1" reload
-  # If an earlier attempt has started Keepalived, its scripts may have stopped a service, which notify_master must start.
-  if grep -qsx ': Keepalived has started' /run/kp2pcm.undo; then return 0; fi
   list=$(node_list_files_to_hide "$1") || return 1
   mapfile -t files <<<"$list"
+  # If an earlier attempt has started Keepalived, its scripts may have stopped a service, which notify_master must start.
+  if grep -qsx ': Keepalived has started' /run/kp2pcm.undo && node_has_notify_keyword "${files[@]}"; then
+    echo "Warning: Keepalived starts again on $this_node, with its notify scripts. Services may be down briefly." >&2
+    return 0
+  fi
   # The real configuration must be back before the wait of a slowed instance ends.
   if (($2 < 20)); then elsewhere=$3; fi
   if [[ -z $elsewhere ]] && ! node_has_notify_keyword "${files[@]}"; then return 0; fi
