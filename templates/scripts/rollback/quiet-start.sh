@@ -109,13 +109,13 @@ node_list_files_to_hide() { # UNIT
 # Hides each configuration file behind a bind-mounted copy, which has no notify lines and slows down other nodes' VIPs.
 # It has no startup delay either. After a reload during that delay, Keepalived 2.2.8 to 2.3.1 ignores all adverts.
 node_disable_notify_scripts() { # UNIT FAILOVER-SECONDS "VIP-ON-ANOTHER-NODE..."
-  local list files file elsewhere='' count=0 directory=/run/kp2pcm-quiet-start
+  local list files file elsewhere='' count=0 delay=$(($2 + 90)) directory=/run/kp2pcm-quiet-start
   node_restore_notify_scripts "$1" reload
   list=$(node_list_files_to_hide "$1") || return 1
   mapfile -t files <<<"$list"
   # If an earlier attempt has started Keepalived, its scripts may have stopped a service, which notify_master must start.
   if grep -qsx ': Keepalived has started' /run/kp2pcm.undo && node_has_notify_keyword "${files[@]}"; then
-    echo "Warning: Keepalived starts again on $this_node, with its notify scripts. Services may be down briefly." >&2
+    echo "warn Keepalived starts again on $this_node, with its notify scripts. Services may be down briefly."
     return 0
   fi
   # The real configuration must be back before the wait of a slowed instance ends.
@@ -125,9 +125,11 @@ node_disable_notify_scripts() { # UNIT FAILOVER-SECONDS "VIP-ON-ANOTHER-NODE..."
   if node_has_notify_keyword "${files[@]}"; then : >"$directory/has-scripts"; fi
   printf '%s\n' "${files[@]}" >"$directory/files"
   { declare -f node_restore_notify_scripts && echo "node_restore_notify_scripts ${1@Q} reload"; } >"$directory/restore"
-  # Start a timer that turns the notify scripts back on after SECONDS, in case the rollback is interrupted.
-  systemd-run --quiet --collect --unit=kp2pcm-quiet-start --on-active="$(($2 + 90))" \
-    --timer-property=AccuracySec=1s bash "$directory/restore"
+  # Start a timer that restores the real configuration, in case the rollback is interrupted. It needs both triggers,
+  # because a daemon-reload restarts --on-active, and setting the clock back delays --on-calendar. With its default
+  # dependencies, it would wait for time-sync.target.
+  systemd-run --quiet --collect --unit=kp2pcm-quiet-start --on-active="$delay" --on-calendar="@$(($(date +%s) + delay))" \
+    --timer-property=AccuracySec=1s --timer-property=DefaultDependencies=no bash "$directory/restore"
   for file in "${files[@]}"; do
     count=$((count + 1))
     if ! { cp --preserve=all "$file" "$directory/$count" &&

@@ -50,3 +50,11 @@ it.each([
     'lb1 waits for 192.0.2.60 \nlb2 waits for 192.0.2.50 \n',
   );
 });
+
+it('a continued rollback finds a group whose VIP is on lo of a node that it does not prefer', () => {
+  const script = `set -eu; add_hook() { :; }\n${getScriptPart('quiet-start')}
+    find_preferred_node() { echo lb1; }; moving_groups=(A B)
+    declare -A holders=() placeholders=([a]=lb1 [b]=lb2) plan=(['members A']=a ['members B']=b)
+    find_displaced_group`;
+  expect(execFileSync('bash', ['-c', script], { encoding: 'utf8' })).toBe('B\n');
+});

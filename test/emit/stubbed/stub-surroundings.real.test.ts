@@ -274,8 +274,9 @@ describe('for a plan with notify scripts,', () => {
     world.writeFile('undo-lb1', '# 192.0.2.50\n');
     world.callScriptFunctions('rollback.sh', attempt);
     world.setKeepalivedUnitState('inactive', 'disabled');
-    world.callScriptFunctions('rollback.sh', hideScripts);
+    const { output } = world.callScriptFunctions('rollback.sh', hideScripts);
     expect(world.listCalls('mount').map(({ node }) => node)).toEqual(hiddenOn);
+    expect(output.includes('Warning: Keepalived starts again on lb1')).toBe(hiddenOn.length === 0);
   });
 
   it.each([

@@ -46,7 +46,9 @@ describe.skipIf(!canRunClusterTests())(
         const { stdout, stderr } = await workstation.runUntilBreak(rollback, pattern, { delayMs: 150 });
         output = stdout + stderr;
         expect.soft(output).toContain('KP649');
-        await pause(watchS * 1000);
+        await pause(watchS * 500);
+        if (movesVips) await cluster.runOnAll('systemctl daemon-reload'); // This must not restart the timer.
+        await pause(watchS * 500);
       });
       for (const { lost, twoOwnersMs } of pings) {
         expect.soft(lost).toBe(0);
