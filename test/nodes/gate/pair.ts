@@ -22,8 +22,10 @@ const functionsOfCollect = readFileSync(
   'utf8',
 );
 
-/** Now and then, pcsd 0.11.5 hangs in its handler of SIGTERM. This is the remedy of the manual. */
-const shortStopOfPcsd = { 'pcsd.service.d/override.conf': '[Service]\nTimeoutStopSec=15\n' };
+/** pcsd of Debian 12 and pcsd-ruby of Debian 13 can hang after SIGTERM. This is the remedy of the manual. */
+const shortStopOfPcsd = Object.fromEntries(
+  ['pcsd', 'pcsd-ruby'].map((unit) => [`${unit}.service.d/override.conf`, '[Service]\nTimeoutStopSec=15\n']),
+);
 
 const writeHaproxyConfiguration = (node: string): string => `defaults
  mode http\n timeout connect 1s\n timeout client 60s\n timeout server 60s

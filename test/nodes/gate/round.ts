@@ -120,7 +120,7 @@ export async function playRound(form: Form, steps: readonly string[], release?: 
   const [witness, tested] = [new Pair(clusters[0], form), new Pair(clusters[1], form)];
   const found: string[] = [];
   try {
-    await witness.runOnAll('systemctl disable --now pacemaker corosync pcsd');
+    await witness.runOnAll('systemctl disable --now pacemaker corosync pcsd pcsd-ruby');
     await Promise.all([witness.startKeepalived(), tested.startKeepalived()]);
     await copyOutputToNode(tested.cluster, 'lb1', files);
     for (const step of ['migrate', ...steps]) {
