@@ -16,8 +16,6 @@ const [ipv6Vip, secondIpv6Vip, vipOnEth1] = ['2001:db8:77::50', '2001:db8:78::80
 /** The service of the group ROUTED listens on port 81. Another web server listens on port 80 of every node. */
 const ports = new Map([dual, routed, untracked, second].map((vip) => [vip, vip === routed ? 81 : 80]));
 const nothingLost = Object.fromEntries([...ports.keys()].map((vip) => [vip, 0]));
-/** Three times the failure-timeout, after which Pacemaker itself would retry a failed resource. */
-const threeMinutesMs = 180_000;
 
 const webUnit = `[Service]
 ExecStartPre=/bin/sh -c 'echo start >>/root/web.log'
@@ -71,6 +69,13 @@ async function migrate(agents: AgentProfile): Promise<void> {
   const files = generateOutputFiles(setup, nodes, { agents, ...services });
   await copyOutputToNode(cluster, 'lb1', files, '/root/new');
   await runScript('/root/new', 'migrate.sh');
+}
+
+/** After this time, Pacemaker itself retries a failed resource. The timeouts of a service lengthen it. */
+async function readFailureTimeoutS(): Promise<number> {
+  const value = await cluster.run('lb1', 'crm_resource -r ROUTED --meta --get-parameter failure-timeout');
+  expect(value).toMatch(/^(60|120)s\n$/);
+  return Number.parseInt(value, 10);
 }
 
 const runChecks = () => cluster.tryRun('lb1', 'bash /root/new/check.sh 2>&1');
@@ -177,7 +182,8 @@ describe.skipIf(!canRunClusterTests()).each(['standard', 'fast'] as const)(
         await cluster.run('lb1', setIpv6('eth2', false));
         await waitUntilGroupsHaveMovedTo('lb2', ...ports.keys(), secondIpv6Vip, vipOnEth1);
       });
-      await expectNoInterruption('three minutes after the move', () => pause(threeMinutesMs));
+      const watchMs = 3 * (await readFailureTimeoutS()) * 1000;
+      await expectNoInterruption('three failure-timeouts after the move', () => pause(watchMs));
       const { stdout } = await runChecks();
       expect(stdout).toMatch(/^NOT OK .* cannot start on lb1: IPv6 is disabled on eth2/m);
       expect(stdout).toMatch(/^NOT OK .* cannot start on lb2: the gateway 100.64.0.1 /m);
@@ -206,8 +212,12 @@ describe.skipIf(!canRunClusterTests()).each(['standard', 'fast'] as const)(
       await waitForVipOnNode(cluster, routed, 'lb2');
       // The ban expires with the failure-timeout of the group.
       await cluster.run('lb1', 'rm /usr/local/sbin/ip');
-      await waitUntil('the VIP has returned', 120, async () =>
+      const [repairedAtMs, timeoutS] = [Date.now(), await readFailureTimeoutS()];
+      await waitUntil('the VIP has returned', timeoutS + 30, async () =>
         (await cluster.findNodesWithAddress(routed)).includes('lb1'),
+      );
+      printLine(
+        `with a failure-timeout of ${timeoutS} s, the VIP is back after ${Date.now() - repairedAtMs} ms`,
       );
     });
   },
