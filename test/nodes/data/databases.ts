@@ -144,6 +144,9 @@ export const redis: Product = {
   },
 };
 
+const keyCount = 12_000;
+const hasAllKeys = `(($(redis-cli dbsize) >= ${keyCount}))`;
+
 /** Has a password, and needs seconds to load its data. A delay for each key achieves that without processor time. */
 export const ordinaryRedis: Product = {
   ...redis,
@@ -163,8 +166,14 @@ export const ordinaryRedis: Product = {
     await run(
       nodes,
       'db1',
-      `redis-cli eval "for n = 1, 12000 do redis.call('set', n, n) end return 1" 0 | grep -x 1`,
+      `redis-cli eval "for n = 1, ${keyCount} do redis.call('set', n, n) end return 1" 0 | grep -x 1`,
     );
+    // Keepalived starts as BACKUP, so its notify script lets db1 copy the data of db2 for a moment.
+    await waitUntil('the replica has the keys', 30, () => succeeds(nodes, 'db2', hasAllKeys));
+  },
+  async prepare(nodes) {
+    await runOnBoth(nodes, hasAllKeys);
+    await redis.prepare(nodes);
   },
 };
 
