@@ -20,6 +20,9 @@ const crashLoop = {
   repair: run('rm /run/api.broken; until systemctl is-active api; do sleep 0.5; done'),
 };
 
+/** The command of docs/guide/services.md. Pacemaker can count a start as failed if a cleanup interrupts it. */
+const cleanUp = 'crm_resource --wait; pcs resource cleanup';
+
 const leaveSlowly = inTurn(run(`touch ${slowStopFile}`), takeNodeOut);
 const printTroubledStops = "crm_mon -1 | grep -E 'pool.*Stopping|pool.stop' || :";
 const printFaultsOfSlowStop = `test ! -e ${slowStopFile} || echo 'pool got no time to stop, or the VIPs waited for it'
@@ -38,7 +41,7 @@ export const serviceEvents: Readonly<Record<string, GateEvent>> = {
     cause: run('touch /run/pool.broken; systemctl kill --signal=KILL pool'),
     repair: inTurn(
       run('rm /run/pool.broken; systemctl reset-failed pool'),
-      run('systemctl start pool', 'pcs resource cleanup'),
+      run('systemctl start pool', cleanUp),
     ),
     movedVip: '192.0.2.52',
     finding: /pool/,
@@ -60,7 +63,7 @@ export const serviceEvents: Readonly<Record<string, GateEvent>> = {
     cause: run('echo typo >>/etc/haproxy/haproxy.cfg; systemctl kill --signal=KILL haproxy; sleep 15'),
     repair: inTurn(
       run('sed -i /^typo/d /etc/haproxy/haproxy.cfg; systemctl reset-failed haproxy'),
-      run('systemctl start haproxy', 'pcs resource cleanup'),
+      run('systemctl start haproxy', cleanUp),
     ),
     movedVip: '192.0.2.51',
     only: onlyOn('active'),
