@@ -303,7 +303,7 @@ function isChangedInPlace(
   { agent, ip = '' }: Primitive['attributes'],
   build?: BuildIdentity,
 ): boolean {
-  // The scripts of releases before 0.9.0 do not know this parameter. They run when somebody undoes an upgrade.
+  // The scripts of releases before 0.9.0 do not know this parameter. They run when somebody reverts an upgraded directory.
   if (name === 'arp_sender') return !/^0\.[0-8]\./.test(build?.version ?? '');
   const isIpv6 = agent === 'ocf:heartbeat:IPaddr2' && ip.includes(':');
   return isIpv6 && ['lvs_ipv6_addrlabel', 'arp_count_refresh'].includes(name);

@@ -98,6 +98,7 @@ copy_plan_scripts_to_nodes() {
   fi
   rm -rf "$WORK_DIR/scripts"
   node_rename_durably "$coming" "$WORK_DIR/scripts"
+  let_undo_keep_vips_up "$WORK_DIR/scripts-before/migrate.sh"
   write_state_file plan "$PLAN_ID"
   remove_state_files rollback-begun
   run_hook record_plan
@@ -108,6 +109,16 @@ copy_plan_scripts_to_nodes() {
   : >"$WORK_DIR/places"
   copy_state_files_to_nodes
   check_nodes_have_rollback_script
+}
+
+# The scripts of 0.4.0 to 0.8.0 have a list of the parameters that they remove without a restart of the VIP. It lacks
+# arp_sender, which is newer. So the copy for the undo gets that word.
+let_undo_keep_vips_up() { # EARLIER-SCRIPT
+  local list='^(HARMLESS = "check_link_status", "proto", )("lvs_.*)'
+  if ! grep -qsE "$list" "$1"; then return 0; fi
+  cp -p "$1" "$1.new"
+  sed -i -E "s/$list/"'\1"arp_sender", \2  # An update has added arp_sender./' "$1.new"
+  node_rename_durably "$1.new" "$1"
 }
 
 prepare_dry_run() {
@@ -218,7 +229,7 @@ run_check_step() {
       ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then
       say "If you have changed keepalived.conf, change it on the nodes too, because a rollback uses their files."
       say "To undo the change: KP_WORK_DIR=$WORK_DIR ${KP_RUN_ON_NODE:-bash} $WORK_DIR/scripts-before/migrate.sh"
-      # Scripts before 0.9.0 cannot remove this parameter in place. The brackets keep this line from matching itself.
+      # Scripts before 0.4.0 cannot remove this parameter in place. The brackets keep this line from matching itself.
       if grep -q 'arp_sender[=]iputils' "$WORK_DIR/scripts/migrate.sh" && ! grep -q arp_sender "$WORK_DIR/scripts-before/migrate.sh"; then
         say "That earlier script can restart the IPv4 VIPs, with a short downtime."
       fi

@@ -80,6 +80,17 @@ describe('an update of a migrated cluster to a new plan', () => {
     );
   });
 
+  it('lets the stored script of 0.8.0 remove arp_sender without a restart', () => {
+    const world = copyMigratedNodes();
+    const earlier = 'work/scripts/migrate.sh';
+    const text = world.readFile(earlier) ?? '';
+    world.writeFile(earlier, text.replace('"proto", "arp_sender", ', '"proto", '));
+    applyPlanChange(world);
+    expect(world.readFile('work/scripts-before/migrate.sh')).toBe(
+      text.replace(/^HARMLESS = .*/m, '$&  # An update has added arp_sender.'),
+    );
+  });
+
   it('prints an undo command that restores the previous plan, and that run prints an undo command too', () => {
     const world = copyMigratedNodes();
     const undo = /^To undo the change: KP_WORK_DIR=(\S+) bash \1\/scripts-before\/migrate\.sh$(?!\nThat)/m;

@@ -109,8 +109,6 @@ describe.skipIf(!canRunClusterTests())('a cluster with track scripts that kp2pcm
   it('keeps its VIPs in place during the update and its undo, while two checks are failing', async () => {
     await failChecksOnLb1('db', 'cache');
     const [, undo = 'false'] = /To undo the change: (.*)/.exec(await changeAgent('track-script')) ?? [];
-    // This step fails. The script of 0.5.0 deletes newer parameters of IPaddr2, so Pacemaker restarts each VIP in place.
-    // docs/guide/upgrading.md names that limit.
     await changeAgent('track', undo);
   });
 
