@@ -22,7 +22,8 @@ node_check_own_address_service() {
 
 # Prints nothing if this node has its address. Otherwise its view of the other nodes and the quorum device is wrong.
 describe_lost_address() { # THIS-NODE
-  local interfaces
+  local interfaces cause='lacks its address from corosync.conf'
   interfaces=$(cat /run/kp2pcm-own-address/lost 2>/dev/null) || return 0
-  echo "$1 has no address of its own on$interfaces. Repair the network, and its standby ends by itself"
+  if [[ -n $interfaces ]]; then cause="has no address of its own on$interfaces"; fi
+  echo "$1 $cause. Repair the network, and its standby ends by itself"
 }

@@ -7,6 +7,7 @@ deferred=/run/kp2pcm-deferred-start
 lost=/run/kp2pcm-own-address/lost # While the address is missing, this file names the interfaces for check.sh.
 had_address=/run/kp2pcm-own-address/had-address # These files outlast a restart of the service.
 cib=/var/lib/pacemaker/cib/cib.xml
+keeps_vips=no # Whether this node, while it was cut off, may have announced a VIP after its peer.
 
 read_setting() { sed -n "s/^$1 //p" "$settings"; } # KEY
 
@@ -39,7 +40,7 @@ should_have_address() { # INTERFACE
 
 # Sorts the interfaces of the cluster: `addressed` have an address that is no VIP, and `bare` should have one.
 inspect_interfaces() {
-  local interface vips numbered
+  local interface numbered
   addressed='' bare=''
   # For IPv6 VIPs, Keepalived needs only the link-local address, which comes with the link.
   vips=$(read_resource_parameters '(retry-)?IPaddr2?|vip|address(es)?' ip | grep -oE '([0-9]+\.){3}[0-9]+') || return 0
@@ -59,6 +60,39 @@ has_lost_address() {
   inspect_interfaces
   [[ -n $bare && $(read_setting standby) != never ]] && { [[ -z $addressed ]] || ! has_corosync_address '[0-7]'; }
 }
+
+# True if the node has another address than that of Corosync, such as a new lease, and no quorum stops its VIPs.
+is_cut_off() {
+  local addresses address
+  [[ -n $addressed && $(read_setting standby) != never ]] || return
+  grep ' name="no-quorum-policy"' "$cib" | grep -q ' value="ignore"' || return
+  # ARP cannot tell whether the peer serves a group without an IPv4 VIP.
+  awk '/<group / { found = 0 } / name="ip"/ && /[" ][0-9]+\.[0-9]/ { found = 1 } /<\/group>/ && !found { exit 1 }' "$cib" || return
+  # The running Corosync is asked first, because DNS or corosync.conf may have changed since its start.
+  addresses=$(timeout 2 corosync-cfgtool -s 2>/dev/null | awk '$1 == "addr" { print $3 }')
+  for address in $addresses; do
+    if [[ -n $(ip -o addr show to "$address") ]]; then return 1; fi
+  done
+  [[ -n $addresses ]] || ! has_corosync_address '[0-7]'
+}
+
+# Prints each VIP for which another machine answers. A probe with -D changes no ARP cache.
+list_vips_of_peer() {
+  local vip interface own_macs
+  own_macs=$(ip -o link show | grep -oP 'link/ether \K\S+')
+  for vip in $vips; do
+    {
+      read -r interface _ <<<"$(ip -o route show match "$vip" scope link | grep -oP ' dev \K\S+' | head -n 1)$addressed"
+      arping -D -c 1 -w 1 -I "$interface" "$vip" | grep -F "$vip [" | grep -qivF "$own_macs" && echo "$vip"
+    } 2>/dev/null &
+  done
+}
+
+peer_holds_a_vip() { read -r _ < <(list_vips_of_peer); }
+
+peer_holds_all_vips() { [[ $(list_vips_of_peer | wc -l) == "$(wc -l <<<"$vips")" ]]; }
+
+list_own_vips() { ip -o -4 addr show | awk '{ print $4 }' | grep -owF "$vips"; }
 
 # Corosync's address may never come, as on a direct cable to a node that is off. It then finds itself by the host name.
 can_start_without_corosync_address() {
@@ -98,21 +132,54 @@ end_standby() {
   if [[ $value == yes ]]; then attrd_updater --name standby --delete; fi
 }
 
+begin_standby() {
+  echo "$bare" >"$lost"
+  if runs_pacemaker && [[ -z $(read_standby) ]]; then attrd_updater --name standby --update yes; fi
+}
+
+is_first_node() { [[ $(crm_node --name) == "$(read_corosync_conf name | head -n 1)" ]]; }
+
 # Corosync gets 5 s to find the other nodes. A node that is still alone would start the VIPs beside their holder.
+# If both nodes are cut off and on standby, the second one waits longer, and then finds the VIPs on the first.
 stand_by_until_address_returns() {
-  local patience=5
-  echo "This node has no address of its own on$bare, and is on standby until it has one."
-  while ((patience-- > 0)); do
-    if has_lost_address; then
-      patience=5
-      echo "$bare" >"$lost"
-      if runs_pacemaker && [[ -z $(read_standby) ]]; then attrd_updater --name standby --update yes; fi
+  local looks=0
+  echo "This node has lost its own address${bare:+ on$bare}, and is on standby."
+  begin_standby
+  while sleep 1 && ((++looks <= 5)) || { ((looks <= 8)) && is_cut_off && ! is_first_node; }; do
+    if has_lost_address || { [[ $keeps_vips == no ]] && is_cut_off && peer_holds_all_vips; }; then
+      looks=0
+      begin_standby
     fi
-    sleep 1
   done
+  if is_cut_off; then keeps_vips=yes; fi
   until end_standby; do sleep 1; done
   rm -f "$lost"
   echo 'The standby has ended.'
+}
+
+# A node that is cut off leaves the VIPs to its peer once. It polls, because no event tells it that the peer has them.
+# Clients send to the node that has announced a VIP last, so it gives up only the VIPs that it had before its peer.
+react_to_addresses() {
+  local uncontested=unknown
+  while true; do
+    # The second look lets a network manager replace an address.
+    if has_lost_address && sleep 1 && has_lost_address; then stand_by_until_address_returns; fi
+    if ! is_cut_off; then
+      keeps_vips=no
+      return
+    elif [[ $keeps_vips == yes ]]; then
+      return
+    elif [[ $uncontested == unknown ]]; then
+      uncontested=$(list_own_vips | grep -vxFf <(list_vips_of_peer))
+    elif list_own_vips | grep -qvxF "$uncontested"; then
+      keeps_vips=yes
+    elif peer_holds_a_vip; then
+      stand_by_until_address_returns
+    else
+      uncontested=$(list_own_vips | grep -xF "$uncontested")
+      sleep 1
+    fi
+  done
 }
 
 case $1 in
@@ -126,11 +193,14 @@ case $1 in
   watch)
     rm -f "$lost"
     if [[ -e $deferred ]]; then start_deferred_cluster; fi
-    if has_lost_address; then stand_by_until_address_returns; else end_standby; fi
-    # The second look lets a network manager replace an address.
+    if has_lost_address || { is_cut_off && [[ -z $(list_own_vips) ]] && peer_holds_a_vip; }; then
+      stand_by_until_address_returns
+    else
+      end_standby
+    fi
     { echo && ip -o monitor link address; } | while read -r _; do
       while read -r -t 0.1 _; do :; done
-      if has_lost_address && sleep 1 && has_lost_address; then stand_by_until_address_returns </dev/null; fi
+      react_to_addresses </dev/null
     done
     ;;
 esac

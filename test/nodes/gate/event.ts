@@ -16,6 +16,8 @@ export interface GateEvent {
   readonly movedVip?: string;
   /** True if the node must get the same role as with Keepalived, also before the repair. */
   readonly comparesRole?: true;
+  /** True if each VIP must be on exactly one node, also before the repair. */
+  readonly forbidsSplitBrain?: true;
   /** With three votes, the node may get this role instead. The lost quorum also stops its link monitor. */
   readonly roleWithoutQuorum?: string;
   /** What the first fault of check.sh must say on that node before the repair. */
@@ -23,7 +25,7 @@ export interface GateEvent {
   /** A command that prints further faults on that node after the recovery. */
   readonly inspection?: string;
   /** By default, an event hits each target in each form. */
-  readonly only?: { readonly target: Target; readonly forms: readonly string[] };
+  readonly only?: { readonly target?: Target; readonly forms: readonly string[] };
 }
 
 export const run =

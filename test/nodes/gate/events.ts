@@ -2,6 +2,7 @@ import { createSeededRandom, toShuffled } from '../prove/random-numbers.ts';
 import { breakService, brokenService, crash, type GateEvent, run, type Step, takeNodeOut } from './event.ts';
 import { web } from './forms.ts';
 import { maintenanceEvents } from './maintenance-events.ts';
+import { newAddressEvents } from './new-address-events.ts';
 import { serviceEvents } from './service-events.ts';
 
 const powerOn: Step = ({ cluster }, node) => cluster.powerOn(node);
@@ -68,6 +69,7 @@ export const events: Readonly<Record<string, GateEvent>> = {
   },
   ...serviceEvents,
   ...maintenanceEvents,
+  ...newAddressEvents,
   bridge: {
     cause: changeInterface(
       'eth0',
@@ -114,8 +116,8 @@ export const events: Readonly<Record<string, GateEvent>> = {
 /** Lists the events of a form as EVENT:TARGET, in the order that the seed gives. */
 export function drawEvents(form: string, seed: number): readonly string[] {
   const all = Object.entries(events).flatMap(([name, { only }]) => {
-    if (only) return only.forms.includes(form) ? [`${name}:${only.target}`] : [];
-    return ['active', 'other', 'both'].map((target) => `${name}:${target}`);
+    if (only && !only.forms.includes(form)) return [];
+    return (only?.target ? [only.target] : ['active', 'other', 'both']).map((target) => `${name}:${target}`);
   });
   return toShuffled(all, createSeededRandom(seed));
 }

@@ -82,6 +82,9 @@ async function judgeDuringCause(event: GateEvent, witness: Side, tested: Side): 
   const faults = state.vips
     .filter(({ server }, index) => !server && expected.vips[index]?.server)
     .map(({ vip }) => `${vip} answers only with Keepalived`);
+  if (event.forbidsSplitBrain)
+    for (const { vip, holders } of state.vips)
+      if (holders.length > 1) faults.push(`${vip} is on ${holders.join(' and ')}`);
   if (event.disablesNode && tested.hit.length === 1)
     faults.push(
       ...judgeServer(expected, witness.server).map((fault) => `with Keepalived, ${fault}`),

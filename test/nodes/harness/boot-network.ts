@@ -36,11 +36,14 @@ export async function rebootNodes(cluster: LiveCluster, nodes: readonly string[]
   await Promise.all(nodes.map((node) => cluster.powerOn(node)));
 }
 
-/** Starts a server for DHCP and DNS on the client, 192.0.2.100. It knows only the nodes, and asks no other server. */
-export async function startDhcpAndDns(cluster: LiveCluster): Promise<void> {
+/**
+ * Starts a server for DHCP and DNS on the client, 192.0.2.100. It knows only the nodes, and asks no other server.
+ * @param firstLease The last byte of the first node's lease. By default, the nodes get their usual addresses.
+ */
+export async function startDhcpAndDns(cluster: LiveCluster, firstLease = 1): Promise<void> {
   const hosts = cluster.nodes.map(
     (node, index) =>
-      `--dhcp-host=02:00:00:00:00:0${index + 1},192.0.2.${index + 1} --host-record=${node},192.0.2.${index + 1}`,
+      `--dhcp-host=02:00:00:00:00:0${index + 1},192.0.2.${index + firstLease} --host-record=${node},192.0.2.${index + 1}`,
   );
   await cluster.run(
     'client',

@@ -77,6 +77,26 @@ function testEvents(): void {
     });
   });
 
+  it('keeps the VIP off a standby that boots with another lease', async () => {
+    await stopDhcpAndDns(cluster);
+    await selectNetworkManager(cluster, 'lb2', 'networkd', { usesDhcp: true });
+    await startDhcpAndDns(cluster, 201);
+    await expectVipToStayDuring('other lease', async () => {
+      await rebootNodes(cluster, ['lb2']);
+      const hasStarted = 'ip address | grep -F 192.0.2.202/ && systemctl is-active keepalived pacemaker';
+      await waitUntil(
+        'lb2 has started',
+        90,
+        async () => (await cluster.tryRun('lb2', hasStarted)).status === 0,
+      );
+      await pause(watchMs);
+    });
+    await stopDhcpAndDns(cluster);
+    await selectNetworkManager(cluster, 'lb2', 'NetworkManager');
+    await rebootNodes(cluster, ['lb2']);
+    await waitUntilPairIsWhole(cluster);
+  });
+
   it('serves the VIP after both nodes have booted before the carrier', () => bootBeforeCarrier(cluster));
 
   it('moves the VIP away from a node whose connection is down, and back', async () => {
