@@ -114,10 +114,10 @@ copy_plan_scripts_to_nodes() {
 # The scripts of 0.4.0 to 0.8.0 have a list of the parameters that they remove without a restart of the VIP. It lacks
 # arp_sender, which is newer. So the copy for the undo gets that word.
 let_undo_keep_vips_up() { # EARLIER-SCRIPT
-  local list='^(HARMLESS = "check_link_status", "proto", )("lvs_.*)'
-  if ! grep -qsE "$list" "$1"; then return 0; fi
+  local pattern='^(HARMLESS = "check_link_status", "proto", )("lvs_.*)'
+  if ! grep -qsE "$pattern" "$1"; then return 0; fi
   cp -p "$1" "$1.new"
-  sed -i -E "s/$list/"'\1"arp_sender", \2  # An update has added arp_sender./' "$1.new"
+  sed -i -E "s/$pattern/"'\1"arp_sender", \2  # An update has added arp_sender./' "$1.new"
   node_rename_durably "$1.new" "$1"
 }
 

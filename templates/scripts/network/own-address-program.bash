@@ -43,11 +43,11 @@ inspect_interfaces() {
   local interface numbered
   addressed='' bare=''
   # For IPv6 VIPs, Keepalived needs only the link-local address, which comes with the link.
-  vips=$(read_resource_parameters '(retry-)?IPaddr2?|vip|address(es)?' ip | grep -oE '([0-9]+\.){3}[0-9]+') || return 0
-  numbered=$(ip -o -4 addr show scope global | awk '{ print $2, $4 }' | grep -vwF "$vips" | cut -d ' ' -f 1)
+  watched_vips=$(read_resource_parameters '(retry-)?IPaddr2?|vip|address(es)?' ip | grep -oE '([0-9]+\.){3}[0-9]+') || return 0
+  numbered=$(ip -o -4 addr show scope global | awk '{ print $2, $4 }' | grep -vwF "$watched_vips" | cut -d ' ' -f 1)
   for interface in $numbered; do : >"$had_address-$interface"; done
   while read -r interface; do
-    if ip -o -4 addr show dev "$interface" scope global | awk '{ print $4 }' | grep -qvwF "$vips"; then
+    if ip -o -4 addr show dev "$interface" scope global | awk '{ print $4 }' | grep -qvwF "$watched_vips"; then
       addressed+=" $interface"
     elif should_have_address "$interface"; then
       bare+=" $interface"
@@ -80,7 +80,7 @@ is_cut_off() {
 list_vips_of_peer() {
   local vip interface own_macs
   own_macs=$(ip -o link show | grep -oP 'link/ether \K\S+')
-  for vip in $vips; do
+  for vip in $watched_vips; do
     {
       read -r interface _ <<<"$(ip -o route show match "$vip" scope link | grep -oP ' dev \K\S+' | head -n 1)$addressed"
       arping -D -c 1 -w 1 -I "$interface" "$vip" | grep -F "$vip [" | grep -qivF "$own_macs" && echo "$vip"
@@ -90,9 +90,9 @@ list_vips_of_peer() {
 
 peer_holds_a_vip() { read -r _ < <(list_vips_of_peer); }
 
-peer_holds_all_vips() { [[ $(list_vips_of_peer | wc -l) == "$(wc -l <<<"$vips")" ]]; }
+peer_holds_all_vips() { [[ $(list_vips_of_peer | wc -l) == "$(wc -l <<<"$watched_vips")" ]]; }
 
-list_own_vips() { ip -o -4 addr show | awk '{ print $4 }' | grep -owF "$vips"; }
+list_own_vips() { ip -o -4 addr show | awk '{ print $4 }' | grep -owF "$watched_vips"; }
 
 # Corosync's address may never come, as on a direct cable to a node that is off. It then finds itself by the host name.
 can_start_without_corosync_address() {
