@@ -43,7 +43,8 @@ inspect_interfaces() {
   local interface numbered
   addressed='' bare=''
   # For IPv6 VIPs, Keepalived needs only the link-local address, which comes with the link.
-  watched_vips=$(read_resource_parameters '(retry-)?IPaddr2?|vip|address(es)?' ip | grep -oE '([0-9]+\.){3}[0-9]+') || return 0
+  watched_vips=$(read_resource_parameters '(retry-)?IPaddr2?|vip|address(es)?' ip |
+    grep -oE '([0-9]+\.){3}[0-9]+') || return 0
   numbered=$(ip -o -4 addr show scope global | awk '{ print $2, $4 }' | grep -vwF "$watched_vips" | cut -d ' ' -f 1)
   for interface in $numbered; do : >"$had_address-$interface"; done
   while read -r interface; do
@@ -67,7 +68,8 @@ is_cut_off() {
   [[ -n $addressed && $(read_setting standby) != never ]] || return
   grep ' name="no-quorum-policy"' "$cib" | grep -q ' value="ignore"' || return
   # ARP cannot tell whether the peer serves a group without an IPv4 VIP.
-  awk '/<group / { found = 0 } / name="ip"/ && /[" ][0-9]+\.[0-9]/ { found = 1 } /<\/group>/ && !found { exit 1 }' "$cib" || return
+  awk '/<group / { found = 0 } / name="ip"/ && /[" ][0-9]+\.[0-9]/ { found = 1 }
+    /<\/group>/ && !found { exit 1 }' "$cib" || return
   # The running Corosync is asked first, because DNS or corosync.conf may have changed since its start.
   addresses=$(timeout 2 corosync-cfgtool -s 2>/dev/null | awk '$1 == "addr" { print $3 }')
   for address in $addresses; do
