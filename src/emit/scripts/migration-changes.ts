@@ -13,7 +13,7 @@ const clusterStep: readonly NodeChange[] = [
   ['quorum-device-setup', 'Makes quorum_device() below vote. A device that you have added stays.', 'pcs host auth; pcs quorum device; pcs cluster sync; systemctl enable corosync-qdevice; systemctl restart corosync-qdevice'],
   ['quorum-device-pin', 'Records the address of the quorum device, if only DNS knows its name.', '', '/etc/hosts'],
   ['own-address-setup', 'Sets promote_secondaries=1, so stopping a VIP removes no other address.', '', '/etc/sysctl.d/60-kp2pcm.conf'],
-  ['own-address-setup', 'Starts a daemon with Corosync. While a node lacks its non-virtual address, it delays the cluster or puts the node on standby.', 'systemctl restart kp2pcm-own-address', '/usr/local/sbin/kp2pcm-own-address /etc/systemd/system/kp2pcm-own-address.service /etc/kp2pcm-own-address.conf /etc/systemd/system/corosync.service.d/kp2pcm.conf'],
+  ['own-address-setup', 'Starts a daemon with Corosync. While a node lacks its non-virtual address, it delays the cluster or puts the node on standby. It also announces VIPs.', 'systemctl restart kp2pcm-own-address', '/usr/local/sbin/kp2pcm-own-address /etc/systemd/system/kp2pcm-own-address.service /etc/kp2pcm-own-address.conf /etc/systemd/system/corosync.service.d/kp2pcm.conf'],
   ['watchdog-setup', 'Unless sbd is set up, restarts the cluster with watchdog() below.', 'systemctl disable sbd; systemctl stop pacemaker; systemctl stop corosync; pcs stonith sbd enable; pcs cluster start'],
   ['watchdog-setup', 'Unless you have set up sbd yourself, keeps its settings as sbd.before-kp2pcm, and adds drop-ins.', '', '/etc/systemd/system/sbd.service.d/kp2pcm.conf /etc/systemd/system/corosync-qdevice.service.d/kp2pcm.conf'],
 ];

@@ -2,11 +2,13 @@
 # The program of kp2pcm-own-address.service. Like Keepalived, a node takes no VIP while it lacks its own address.
 #   defer   cancels a start of the cluster if Corosync's address is missing. A waiting unit would hold up the boot.
 #   watch   makes up for that start. It then keeps the node on standby whenever the node has lost its address.
+#           It also announces a VIP of this node again when another node has given it up.
 settings=/etc/kp2pcm-own-address.conf
 deferred=/run/kp2pcm-deferred-start
 lost=/run/kp2pcm-own-address/lost # While the address is missing, this file names the interfaces for check.sh.
 had_address=/run/kp2pcm-own-address/had-address # These files outlast a restart of the service.
 cib=/var/lib/pacemaker/cib/cib.xml
+vip_agents='(retry-)?IPaddr2?|vip|address(es)?'
 keeps_vips=no # Whether this node, while it was cut off, may have announced a VIP after its peer.
 
 read_setting() { sed -n "s/^$1 //p" "$settings"; } # KEY
@@ -43,8 +45,7 @@ inspect_interfaces() {
   local interface numbered
   addressed='' bare=''
   # For IPv6 VIPs, Keepalived needs only the link-local address, which comes with the link.
-  watched_vips=$(read_resource_parameters '(retry-)?IPaddr2?|vip|address(es)?' ip |
-    grep -oE '([0-9]+\.){3}[0-9]+') || return 0
+  watched_vips=$(read_resource_parameters "$vip_agents" ip | grep -oE '([0-9]+\.){3}[0-9]+') || return 0
   numbered=$(ip -o -4 addr show scope global | awk '{ print $2, $4 }' | grep -vwF "$watched_vips" | cut -d ' ' -f 1)
   for interface in $numbered; do : >"$had_address-$interface"; done
   while read -r interface; do
@@ -184,6 +185,64 @@ react_to_addresses() {
   done
 }
 
+# For each VIP resource that runs only on NODE, prints a line for each other node that is online: RESOURCE@OTHER-NODE,
+# the key of the operation that has left the resource stopped there, and the VIPs.
+list_stops_on_other_nodes() { # NODE
+  # shellcheck disable=SC2016 # awk expands it
+  local program='
+    function value(name, text) { text = $0; return sub(".* " name "=\"", "", text) && sub(/".*/, "", text) ? text : "" }
+    /<(primitive|lrm_resource) / { id = value("type") ~ ENVIRON["agents"] ? value("id") : "" }
+    /<\/primitive>/ { id = "" }
+    /<node_state / { node = value("crmd") ~ /^(offline|0)$/ ? "" : value("uname") }
+    id && / name="ip"/ { vips[id] = vips[id] " " value("value") }
+    id && node && /<lrm_rsc_op .*_(last|migrate_to|migrate_from)_0"/ {
+      copy = id "@" node
+      call = value("call-id") == -1 ? 2 ^ 31 : value("call-id") + 0 # A pending operation is the latest.
+      if (call < latest[copy]) next
+      latest[copy] = call; id_of[copy] = id; is_moving[copy] = call == 2 ^ 31 || value("operation") == "migrate_to"
+      stops[copy] = value("rc-code") == (value("operation") == "stop" ? 0 : 7) ? value("transition-key") : ""
+    }
+    END {
+      for (copy in stops) if (!stops[copy]) running[id_of[copy]] = running[id_of[copy]] (is_moving[copy] ? "?" : copy)
+      for (copy in stops) {
+        id = id_of[copy]
+        if (stops[copy] && running[id] == id "@" ENVIRON["self"]) print copy, stops[copy] vips[id]
+      }
+    }'
+  # As arguments, the program or the name of the node could satisfy a check with `pgrep -f`.
+  cibadmin --query 2>/dev/null | self=$1 agents="^($vip_agents)\$" awk -f <(echo "$program")
+}
+
+# send_arp fails if /run is full. send_ua omits the router flag, so the clients of a router would delete their routes.
+announce_vip() { # VIP
+  local interface family address senders pid_file=/run/kp2pcm-own-address/send_arp.pid
+  senders=$(sh -c '. /usr/lib/ocf/lib/heartbeat/ocf-directories && echo "$HA_BIN"')
+  ip -o addr show to "$1" up | grep -v '^1: lo ' | while read -r _ interface family address _; do
+    if [[ $family == inet ]]; then
+      rm -f "$pid_file"
+      "$senders/send_arp" -i 10 -r 1 -p "$pid_file" "$interface" "$1" auto - - || arping -U -c 1 -I "$interface" "$1"
+    else
+      grep -qx 0 "/proc/sys/net/ipv6/conf/$interface/forwarding" &&
+        "$senders/send_ua" -i 10 -c 1 "$1" "${address#*/}" "$interface"
+    fi >/dev/null && echo "Announced $1 on $interface again, because it is stopped on the other nodes."
+  done
+}
+
+# After a split brain, Pacemaker may stop one copy of a VIP without restarting the other. Clients would then keep
+# sending to the node that has stopped it.
+announce_vips_after_stops() {
+  local node='' place key vips vip
+  local -A announced
+  while sleep 5; do
+    node=${node:-$(crm_node --name 2>/dev/null)}
+    while read -r place key vips; do
+      if [[ ${announced[$place]} == "$key" ]]; then continue; fi
+      announced[$place]=$key
+      for vip in $vips; do announce_vip "${vip%%[/%]*}"; done
+    done < <(list_stops_on_other_nodes "$node")
+  done
+}
+
 case $1 in
   defer)
     # cloud-init may have rewritten /etc/hosts, which had the address of the quorum device.
@@ -195,6 +254,7 @@ case $1 in
   watch)
     rm -f "$lost"
     if [[ -e $deferred ]]; then start_deferred_cluster; fi
+    announce_vips_after_stops &
     if has_lost_address || { is_cut_off && [[ -z $(list_own_vips) ]] && peer_holds_a_vip; }; then
       stand_by_until_address_returns
     else

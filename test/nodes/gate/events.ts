@@ -1,8 +1,10 @@
+import { pause } from '../harness/live-cluster.ts';
 import { createSeededRandom, toShuffled } from '../prove/random-numbers.ts';
 import { breakService, brokenService, crash, type GateEvent, run, type Step, takeNodeOut } from './event.ts';
 import { web } from './forms.ts';
 import { maintenanceEvents } from './maintenance-events.ts';
 import { newAddressEvents } from './new-address-events.ts';
+import type { Pair } from './pair.ts';
 import { serviceEvents } from './service-events.ts';
 
 const powerOn: Step = ({ cluster }, node) => cluster.powerOn(node);
@@ -17,6 +19,15 @@ const changeInterface = (from: string, to: string, commands: string): Step =>
 
 const renameInterface = (from: string, to: string): Step =>
   changeInterface(from, to, `ip link set ${from} down; ip link set ${from} name ${to}; ip link set ${to} up`);
+
+const killDaemons = run('pkill -KILL --newest -x keepalived', "pkill -KILL '^(corosync|pacemaker)'");
+const multipleActive = 'crm_attribute --type rsc_defaults --name multiple-active';
+
+const setArpLifetime = ({ cluster }: Pair, seconds: number): Promise<string> =>
+  cluster.run(
+    'client',
+    `ip ntable change name arp_cache dev eth0 base_reachable ${seconds * 1000}; ip neigh flush dev eth0; sleep 1`,
+  );
 
 export const events: Readonly<Record<string, GateEvent>> = {
   reboot: { cause: (pair, node) => pair.shutDown(node), repair: powerOn, disablesNode: true },
@@ -50,8 +61,22 @@ export const events: Readonly<Record<string, GateEvent>> = {
     comparesRole: true,
   },
   // Keepalived restarts its VRRP process, so the cluster gets no command either.
-  daemons: {
-    cause: run('pkill -KILL --newest -x keepalived', "pkill -KILL '^(corosync|pacemaker)'"),
+  daemons: { cause: killDaemons },
+  // Pacemaker then finds the VIP on two nodes. If it is busy, it may stop the newer copy and not restart the older one.
+  // stop_unexpected makes it do so every time. Like a router, the client keeps its ARP entries for minutes.
+  'surviving-vip': {
+    cause: async (pair, node) => {
+      await setArpLifetime(pair, 600);
+      await run(':', `${multipleActive} --update stop_unexpected; crm_resource --wait`)(pair, node);
+      await killDaemons(pair, node);
+      await pause(10_000);
+    },
+    repair: async (pair, node) => {
+      await setArpLifetime(pair, 30);
+      await run(':', `${multipleActive} --delete`)(pair, node);
+    },
+    forbidsSplitBrain: true,
+    only: { target: 'active', forms: ['default', 'three-nodes', 'plain'] },
   },
   // The client and the quorum device still reach both nodes.
   split: {
