@@ -147,12 +147,14 @@ export function listAgentChecks(plan: Plan): NodeCheck[] {
 function listChecksOfVip({ attributes, attributesOnNodes }: Primitive): NodeCheck[] {
   const { ip = '', cidr_netmask = '' } = attributes;
   const parameters = formatNameValueArguments(parametersForNewerIpAddr2);
-  return (attributesOnNodes ?? [{ node: undefined, attributes }]).map(
-    ({ node, attributes: { nic = '' } }) => ({
-      ...(node !== undefined && { node }),
-      call: ['node_check_ipaddr2', ocfRoot, ip, `${nic}/${cidr_netmask}`, ...parameters],
-      failure: `IPaddr2 cannot run ${ip}. See above.`,
-    }),
+  return (attributesOnNodes ?? [{ node: undefined, attributes }]).flatMap(
+    ({ node, attributes: { nic = '' } }) => {
+      const words = [ocfRoot, ip, `${nic}/${cidr_netmask}`];
+      const calls: NodeCheck['call'][] = [['node_check_ipaddr2', ...words, ...parameters]];
+      if (ip.includes(':')) calls.push(['node_check_ipv6_vip_in_vrf', ...words]);
+      const failure = `IPaddr2 cannot run ${ip}. See above.`;
+      return calls.map((call) => ({ ...(node !== undefined && { node }), call, failure }));
+    },
   );
 }
 

@@ -7,6 +7,7 @@ import type { Plan, PlanAddress, PlanFile } from '../../plan/plan.ts';
 import { hasOrdersAroundClonedService } from '../../plan/ready-service.ts';
 import { findAgentOfFollowedClone, type ReplicationAgent } from '../../plan/replication.ts';
 import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
+import { listIpAddr2Vips } from '../commands/release-parameters.ts';
 import { type ScriptName, scriptNames } from '../output-files.ts';
 
 /** A file of shell code from templates/scripts that kp2pcm copies into generated scripts such as migrate.sh. */
@@ -219,7 +220,9 @@ const parts: readonly ScriptPart[] = [
   {
     name: 'ipv6-vips',
     in: ['migrate.sh'],
-    when: (plan) => getResourceLookupTables(plan).primitives.some(({ attributes }) => 'nodad' in attributes),
+    when: (plan) =>
+      getResourceLookupTables(plan).primitives.some(({ attributes }) => 'nodad' in attributes) ||
+      listIpAddr2Vips(plan).some(({ attributes }) => attributes['ip']?.includes(':')),
   },
   { name: 'address-lists', in: scriptsThatInspectCluster, when: usesKp2pcmVipAgent },
   {

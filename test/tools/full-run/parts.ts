@@ -179,6 +179,7 @@ export function listParts(seed: number): Part[] {
     ['kernel/machines', tool('prove:machines')],
     ['kernel/balancer', tool('in-kernel test:cluster live/kernel -t balancer')],
     ['kernel/networks', tool('in-kernel test:cluster live/kernel -t VLAN')],
+    ['kernel/vrf', tool('in-kernel test:real agents/vrf')],
   ];
   return [...listPartsOfGate(seed), ...commands.map(([name, command]) => ({ name, command }))];
 }
