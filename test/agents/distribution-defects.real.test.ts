@@ -102,6 +102,15 @@ describe.skipIf(!canRun)('preflight', () => {
     expect(update(105)).toMatch(/cannot monitor[\s\S]*problems: 1/);
   });
 
+  // Not every kernel has VRFs, so this replaces ip. vrf.real.test.ts uses a real VRF.
+  it.each([
+    ['2001:db8::10/64', /eth0 is in a VRF[\s\S]*problems: 1/],
+    ['fe80::1/64', /^problems: 0/],
+  ])('in a VRF, stops only for a global IPv6 VIP: %s', async (address, expected) => {
+    const commands = `ip() { echo ' vrf_slave table 20'; }; export -f ip; check_ipv6_vips_in_vrfs`;
+    expect(callScriptOnHost(await createTestHost(), planPair(address), commands)).toMatch(expected);
+  });
+
   it.each([
     ['fe80::1/64', '1', true, /lose their default route.*--agents fast/],
     ['2001:db8::10/64', '1', false, /If clients use this VIP as their gateway/],

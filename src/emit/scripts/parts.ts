@@ -7,7 +7,6 @@ import type { Plan, PlanAddress, PlanFile } from '../../plan/plan.ts';
 import { hasOrdersAroundClonedService } from '../../plan/ready-service.ts';
 import { findAgentOfFollowedClone, type ReplicationAgent } from '../../plan/replication.ts';
 import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
-import { listIpAddr2Vips } from '../commands/release-parameters.ts';
 import { type ScriptName, scriptNames } from '../output-files.ts';
 
 /** A file of shell code from templates/scripts that kp2pcm copies into generated scripts such as migrate.sh. */
@@ -221,8 +220,11 @@ const parts: readonly ScriptPart[] = [
     name: 'ipv6-vips',
     in: ['migrate.sh'],
     when: (plan) =>
-      getResourceLookupTables(plan).primitives.some(({ attributes }) => 'nodad' in attributes) ||
-      listIpAddr2Vips(plan).some(({ attributes }) => attributes['ip']?.includes(':')),
+      getResourceLookupTables(plan).primitives.some(
+        ({ agent, attributes }) =>
+          unwrapAgent(agent) === 'ocf:heartbeat:IPaddr2' &&
+          ('nodad' in attributes || attributes['ip']?.includes(':')),
+      ),
   },
   { name: 'address-lists', in: scriptsThatInspectCluster, when: usesKp2pcmVipAgent },
   {
