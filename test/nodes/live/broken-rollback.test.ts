@@ -15,6 +15,8 @@ import { pair, vipOfLb1, vipOfLb2 } from './device-pair.ts';
 
 const rollback = ['run', 'migration/rollback.sh'];
 const continued = 'This run continues a rollback that was interrupted. Still to do:';
+// The relay may send this line in one message with the lines before it.
+const readySignal = /"stdout": ?"(?:[^"]*\\n)?ready\\n/;
 const goSignal = /"stdin": ?"go\\n"/;
 
 /** Matches a command on its way to lb2. The script runs on lb1, which has then got the same command. */
@@ -65,7 +67,7 @@ describe.skipIf(!canRunClusterTests())(
       ['Keepalived is unmasked', matchCommand('node_unmask_keepalived'), 0],
       ['only lb1 has its placeholders', matchCommand('node_move_vips_to_lo'), 6],
       ['only lb1 is ready to start Keepalived', matchCommand('node_start_keepalived'), 6],
-      ['both nodes are ready', /"stdout": ?"ready/, 6],
+      ['both nodes are ready', readySignal, 6],
       ['only lb1 has the order to start Keepalived', goSignal, 12],
       ['the placeholders are removed', matchCommand('node_remove_temporary_vips'), 0],
       ['Keepalived is enabled', matchCommand('systemctl enable'), 0],
