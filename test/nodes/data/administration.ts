@@ -5,7 +5,7 @@ import { pause } from '../harness/live-cluster.ts';
 import { waitForReaction } from './cluster-rest.ts';
 import { type NodeName, peerOf, run, runOnBoth } from './data-nodes.ts';
 import type { DataPair } from './data-pair.ts';
-import { query } from './databases.ts';
+import { addMissingKeys, query } from './databases.ts';
 import { otherRelease, readManualBlock } from './manual.ts';
 import { checkCommand, waitUntilProtected } from './pacemaker-events.ts';
 import { serverFaults } from './server-faults.ts';
@@ -87,6 +87,8 @@ export const administration = {
   /** In such an upgrade, the new primary crashes while it still writes the append-only file of its resync. */
   async 'resync-crash'(pair, primary) {
     const replica = peerOf(primary);
+    // The delay below applies to each key, and an earlier round without persistence may have lost the keys.
+    await run(pair.nodes, primary, addMissingKeys);
     // The old file must load before the server answers anything. Otherwise 0.8.0 distrusts it for another reason.
     await run(pair.nodes, replica, 'redis-cli bgrewriteaof; sleep 2');
     await putOnStandby(pair, replica);

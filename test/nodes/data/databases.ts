@@ -146,6 +146,8 @@ export const redis: Product = {
 
 const keyCount = 12_000;
 const hasAllKeys = `(($(redis-cli dbsize) >= ${keyCount}))`;
+export const addMissingKeys = `${hasAllKeys} ||
+  redis-cli eval "for n = 1, ${keyCount} do redis.call('set', n, n) end return 1" 0 | grep -x 1`;
 
 /** Has a password, and needs seconds to load its data. A delay for each key achieves that without processor time. */
 export const ordinaryRedis: Product = {
@@ -163,11 +165,7 @@ export const ordinaryRedis: Product = {
         install /dev/stdin /usr/local/bin/redis-cli`,
     );
     await redis.install(nodes);
-    await run(
-      nodes,
-      'db1',
-      `redis-cli eval "for n = 1, ${keyCount} do redis.call('set', n, n) end return 1" 0 | grep -x 1`,
-    );
+    await run(nodes, 'db1', addMissingKeys);
     // Keepalived starts as BACKUP, so its notify script lets db1 copy the data of db2 for a moment.
     await waitUntil('the replica has the keys', 30, () => succeeds(nodes, 'db2', hasAllKeys));
   },
