@@ -155,6 +155,8 @@ try {
     await repair();
   }
   await checkOwnSettings();
+  // The last repair ends with a failback. A request that it loses counts as failed until the next one, 1.2 s later.
+  await pause(1500);
   await runUnnoticedScript('rollback.sh');
   check((await readUnits('DropInPaths,UnitFileState')) === ownFiles, 'rollback.sh: the units are as before');
 } finally {
