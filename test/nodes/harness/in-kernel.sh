@@ -15,7 +15,7 @@ work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || :; rm -rf "$work"' EXIT
 mkdir "$work/lib"
 ln -s /usr/lib/uml/modules "$work/lib/modules"
-cc -shared -fPIC -O2 -o "$work/slow-clock.so" "$here/slow-clock.c"
+cc -shared -fPIC -O2 -o "$work/preload.so" "$here/slow-clock.c" "$here/register-size.c"
 printf '#!/bin/sh\nexec /sbin/modprobe -d %s "$@"\n' "$work" >"$work/modprobe"
 chmod +x "$work/modprobe"
 
@@ -42,11 +42,11 @@ END
   chmod +x "$work/init"
   rm -f "$work/status"
   # Start the kernel in a new session, because it kills its whole process group when it exits.
-  setsid --wait taskset -c "$processor" env SLOWER="$1" LD_PRELOAD="$work/slow-clock.so" \
+  setsid --wait taskset -c "$processor" env SLOWER="$1" LD_PRELOAD="$work/preload.so" \
     linux.uml mem=6G root=none rootfstype=hostfs rootflags=/ rw "init=$work/init" "uml_dir=$work" con=null con0=null,fd:1 \
     </dev/null >"$work/kernel" 2>&1 &
   wait "$!" || true
-  if [[ ! -s $work/status ]]; then tail -n 20 "$work/kernel" >&2 && return 1; fi
+  if [[ ! -s $work/status ]]; then tail -n 60 "$work/kernel" >&2 && return 1; fi
   return "$(<"$work/status")"
 }
 
