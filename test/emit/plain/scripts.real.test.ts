@@ -36,17 +36,25 @@ const scripts = plainPlans.flatMap(({ name: fixture, plan }) => {
   }));
 });
 
+const hostile = scripts.filter(({ name }) => /^hostile-.*(?:migrate|rollback)/.test(name));
+const chosen = runsEverything
+  ? scripts
+  : [...new Set([...selectInputsCoveringAllFeatures(scripts), ...hostile])];
+/** ShellCheck needs over ten minutes for all scripts, which is too close to the time limit of one test. */
+const scriptsPerTest = 50;
+const batchCount = Math.max(1, Math.ceil(chosen.length / scriptsPerTest));
+
 describe('the plain scripts', () => {
-  it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
-    const hostile = scripts.filter(({ name }) => /^hostile-.*(?:migrate|rollback)/.test(name));
-    const chosen = runsEverything
-      ? scripts
-      : [...new Set([...selectInputsCoveringAllFeatures(scripts), ...hostile])];
-    for (const { name, text } of chosen) writeFileSync(join(folder, name), text);
-    const words = ['--format=gcc', ...chosen.map(({ name }) => name)];
-    const { stdout, stderr } = spawnSync('shellcheck', words, { cwd: folder, encoding: 'utf8' });
-    expect([chosen.length > 4, stdout + stderr]).toEqual([true, '']);
-  });
+  it.skipIf(!requireTool('shellcheck')).each(Array.from({ length: batchCount }, (_, index) => index))(
+    'pass ShellCheck: batch %$',
+    (index) => {
+      const batch = chosen.slice(index * scriptsPerTest, (index + 1) * scriptsPerTest);
+      for (const { name, text } of batch) writeFileSync(join(folder, name), text);
+      const words = ['--format=gcc', ...batch.map(({ name }) => name)];
+      const { stdout, stderr } = spawnSync('shellcheck', words, { cwd: folder, encoding: 'utf8' });
+      expect([chosen.length > 4, stdout + stderr]).toEqual([true, '']);
+    },
+  );
 
   it('give pcs exactly the commands of the plan, with the parameters for newer agents', () => {
     for (const { name, plan } of plainPlans.filter(({ plan }) => plan.secrets.length === 0)) {
