@@ -18,6 +18,8 @@ export interface GateEvent {
   readonly comparesRole?: true;
   /** True if each VIP must be on exactly one node, also before the repair. */
   readonly forbidsSplitBrain?: true;
+  /** True if the client keeps its neighbour entries for minutes, like a router, and so depends on announcements. */
+  readonly hasLongNeighbourCache?: true;
   /** With three votes, the node may get this role instead. The lost quorum also stops its link monitor. */
   readonly roleWithoutQuorum?: string;
   /** What the first fault of check.sh must say on that node before the repair. */

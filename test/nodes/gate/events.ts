@@ -2,9 +2,9 @@ import { pause } from '../harness/live-cluster.ts';
 import { createSeededRandom, toShuffled } from '../prove/random-numbers.ts';
 import { breakService, brokenService, crash, type GateEvent, run, type Step, takeNodeOut } from './event.ts';
 import { web } from './forms.ts';
+import { longTermEvents } from './long-term-events.ts';
 import { maintenanceEvents } from './maintenance-events.ts';
 import { newAddressEvents } from './new-address-events.ts';
-import type { Pair } from './pair.ts';
 import { serviceEvents } from './service-events.ts';
 
 const powerOn: Step = ({ cluster }, node) => cluster.powerOn(node);
@@ -23,11 +23,28 @@ const renameInterface = (from: string, to: string): Step =>
 const killDaemons = run('pkill -KILL --newest -x keepalived', "pkill -KILL '^(corosync|pacemaker)'");
 const multipleActive = 'crm_attribute --type rsc_defaults --name multiple-active';
 
-const setArpLifetime = ({ cluster }: Pair, seconds: number): Promise<string> =>
-  cluster.run(
-    'client',
-    `ip ntable change name arp_cache dev eth0 base_reachable ${seconds * 1000}; ip neigh flush dev eth0; sleep 1`,
-  );
+/** Runs `ip link set` for the node's port on each switch. The names of port and switch end with `$number`. */
+const setPorts =
+  (setting: string): Step =>
+  ({ cluster, form }, node) =>
+    cluster.runNetworkScript(
+      `for number in '' ${form.hasSecondNetwork ? 1 : ''}; do ip link set port$number-${node} ${setting}; done`,
+    );
+
+const secondCable: GateEvent = {
+  cause: ({ cluster }, node) => cluster.runNetworkScript(`ip link set port1-${node} down`),
+  repair: ({ cluster }, node) => cluster.runNetworkScript(`ip link set port1-${node} up`),
+  comparesRole: true,
+  forbidsSplitBrain: true,
+};
+
+/** The nodes lose contact on eth0. The client and the quorum device still reach both. */
+const split: GateEvent = {
+  cause: run(
+    'nft "add table ip cut; add chain ip cut in { type filter hook input priority 0; ip saddr $peer drop; }"',
+  ),
+  repair: run('nft delete table ip cut'),
+};
 
 export const events: Readonly<Record<string, GateEvent>> = {
   reboot: { cause: (pair, node) => pair.shutDown(node), repair: powerOn, disablesNode: true },
@@ -48,8 +65,8 @@ export const events: Readonly<Record<string, GateEvent>> = {
   },
   // The node keeps its carrier, but reaches no machine. On both nodes, this is a restart of the switch.
   cut: {
-    cause: ({ cluster }, node) => cluster.runNetworkScript(`ip link set port-${node} nomaster`),
-    repair: ({ cluster }, node) => cluster.runNetworkScript(`ip link set port-${node} master segment`),
+    cause: setPorts('nomaster'),
+    repair: setPorts('master segment$number'),
     disablesNode: true,
   },
   crash: { cause: run(crash), repair: run('systemctl start nginx || :') },
@@ -63,29 +80,23 @@ export const events: Readonly<Record<string, GateEvent>> = {
   // Keepalived restarts its VRRP process, so the cluster gets no command either.
   daemons: { cause: killDaemons },
   // Pacemaker then finds the VIP on two nodes. If it is busy, it may stop the newer copy and not restart the older one.
-  // stop_unexpected makes it do so every time. Like a router, the client keeps its ARP entries for minutes.
+  // stop_unexpected makes it do so every time.
   'surviving-vip': {
     cause: async (pair, node) => {
-      await setArpLifetime(pair, 600);
       await run(':', `${multipleActive} --update stop_unexpected; crm_resource --wait`)(pair, node);
       await killDaemons(pair, node);
       await pause(10_000);
     },
-    repair: async (pair, node) => {
-      await setArpLifetime(pair, 30);
-      await run(':', `${multipleActive} --delete`)(pair, node);
-    },
+    repair: run(':', `${multipleActive} --delete`),
+    hasLongNeighbourCache: true,
     forbidsSplitBrain: true,
     only: { target: 'active', forms: ['default', 'three-nodes', 'plain'] },
   },
-  // The client and the quorum device still reach both nodes.
-  split: {
-    cause: run(
-      'nft "add table ip cut; add chain ip cut in { type filter hook input priority 0; ip saddr $peer drop; }"',
-    ),
-    repair: run('nft delete table ip cut'),
-    only: { target: 'both', forms: ['default', 'quorum'] },
-  },
+  split: { ...split, only: { target: 'both', forms: ['default', 'quorum'] } },
+  // Each of two Corosync links keeps the cluster together when the other fails.
+  'first-link': { ...split, forbidsSplitBrain: true, only: { target: 'both', forms: ['plain'] } },
+  'second-link': { ...secondCable, only: { target: 'both', forms: ['plain'] } },
+  'tracked-link': { ...secondCable, disablesNode: true, only: { forms: ['quorum', 'three-nodes'] } },
   // A tool for configuration management removes the files that it does not know. Then the service fails.
   purge: {
     ...brokenService,
@@ -95,6 +106,7 @@ export const events: Readonly<Record<string, GateEvent>> = {
   ...serviceEvents,
   ...maintenanceEvents,
   ...newAddressEvents,
+  ...longTermEvents,
   bridge: {
     cause: changeInterface(
       'eth0',

@@ -1,6 +1,8 @@
 // The clusters of the gate. Each has Debian's nginx, a check script and notify scripts.
+import { isIPv4, isIPv6 } from 'node:net';
 import type { NamedUnit } from '../../../src/keepalived/node-facts.ts';
 import { buildConfigBlock, type Instance, renderKeepalivedConf } from '../harness/keepalived-nodes.ts';
+import { getSecondAddress } from './second-network.ts';
 
 export const listNodes = ({ nodes = ['lb1', 'lb2'] }: Form): readonly string[] => nodes;
 /** Returns the other node with the highest priority. */
@@ -12,7 +14,18 @@ export interface Form {
   readonly nodes?: readonly string[];
   /** The options of kp2pcm. */
   readonly options: readonly string[];
-  /** Each service has an instance of its own, and answers with the name of its node. */
+  /** The contents of kp2pcm.yaml. */
+  readonly settings?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  /** True if kp2pcm gets only the keepalived.conf of lb1, and writes only migrate.sh. */
+  readonly usesMainCommand?: true;
+  /** True if the nodes also have eth1. */
+  readonly hasSecondNetwork?: true;
+  /** A network to which the first instance has a virtual route. */
+  readonly route?: string;
+  /**
+   * Each service answers with the name of its node. One with an IPv4 VIP has an instance of its own. An IPv6 VIP
+   * belongs to the first instance.
+   */
   readonly services: readonly { readonly unit: string; readonly vip: string; readonly port: number }[];
   readonly check: string;
   readonly checkSettings: readonly string[];
@@ -24,7 +37,17 @@ export interface Form {
   readonly units?: readonly NamedUnit[];
 }
 
+export const hasQuorumDevice = ({ options, settings }: Form): boolean =>
+  options.includes('--quorum-device') || settings?.['cluster']?.['quorum-device'] !== undefined;
+
+export const listMachines = (form: Form): readonly string[] => [
+  ...listNodes(form),
+  ...(hasQuorumDevice(form) ? ['lb3'] : []),
+];
+
 export const web = { unit: 'nginx', vip: '192.0.2.50', port: 80 };
+const webOnIpv6 = { ...web, vip: '2001:db8:77::50' };
+const route = '198.51.100.0/24';
 /** In the managed form, this file names the VIP if the node had it before the last start of nginx was done. */
 export const earlyVipFile = '/run/early-vip';
 /** Keepalived does not wait for its scripts, so each line begins with the start time and the PID of its script. */
@@ -53,13 +76,15 @@ const restartingCheck = `if ! pidof nginx >/dev/null; then
   pidof nginx >/dev/null || systemctl stop keepalived
 fi`;
 
-/** Returns two instances in a sync group, with unicast, nopreempt and a tracked link. */
+/** Returns two instances in a sync group, with unicast, nopreempt, an IPv6 VIP, a route and a tracked second link. */
 const buildSyncGroup = (...nodes: readonly string[]): Omit<Form, 'options' | 'check' | 'checkSettings'> => ({
   nodes,
-  services: [web, { ...web, vip: '192.0.2.51' }],
+  hasSecondNetwork: true,
+  services: [web, { ...web, vip: '192.0.2.51' }, webOnIpv6],
+  route,
   globalLines: buildConfigBlock('vrrp_sync_group WEB', ...buildConfigBlock('group', 'VI_1', 'VI_2')),
   listInstanceLines: (node) =>
-    [[...trackScript, ...notifyScripts], buildConfigBlock('track_interface', 'eth0')].map((lines) => [
+    [[...trackScript, ...notifyScripts], buildConfigBlock('track_interface', 'eth1')].map((lines) => [
       'nopreempt',
       ...buildConfigBlock('unicast_peer', ...nodes.filter((peer) => peer !== node).map(getOwnAddress)),
       ...lines,
@@ -82,7 +107,9 @@ export const forms: Readonly<Record<string, Form>> = {
   },
   quorum: {
     ...buildSyncGroup('lb1', 'lb2'),
-    options: ['--quorum-device', 'lb3'],
+    options: [],
+    usesMainCommand: true,
+    settings: { cluster: { 'quorum-device': 'lb3' } },
     check: request,
     checkSettings: ['interval 2', 'fall 2'],
   },
@@ -134,21 +161,32 @@ export const forms: Readonly<Record<string, Form>> = {
   },
   plain: {
     options: ['--plain'],
-    services: [web],
+    hasSecondNetwork: true,
+    settings: {
+      nodes: Object.fromEntries(
+        ['lb1', 'lb2'].map((node) => [node, { addresses: [getOwnAddress(node), getSecondAddress(node)] }]),
+      ),
+    },
+    services: [web, webOnIpv6],
     check: request,
-    checkSettings: ['interval 2', 'fall 2', 'weight -60'],
+    checkSettings: ['interval 2', 'fall 2', 'weight 60'],
     listInstanceLines: () => [[...trackScript, ...notifyScripts]],
   },
 };
 
 export function listKeepalivedFiles(form: Form, node: string): Record<string, string> {
-  const instances = form.services.map(
-    ({ vip }, index): Instance => ({
+  const vips = form.services.map(({ vip }) => vip);
+  const linesOfFirstInstance = [
+    ...vips.filter(isIPv6).flatMap((vip) => buildConfigBlock('virtual_ipaddress_excluded', `${vip}/64`)),
+    ...(form.route ? buildConfigBlock('virtual_routes', `${form.route} via 192.0.2.100 dev eth0`) : []),
+  ];
+  const instances = vips.filter(isIPv4).map(
+    (vip, index): Instance => ({
       name: `VI_${index + 1}`,
       routerId: 51 + index,
       addresses: [`${vip}/24`],
       priorities: Object.fromEntries(listNodes(form).map((name, at) => [name, 150 - 50 * at])),
-      lines: form.listInstanceLines(node)[index] ?? [],
+      lines: [...(form.listInstanceLines(node)[index] ?? []), ...(index === 0 ? linesOfFirstInstance : [])],
     }),
   );
   const lines = [

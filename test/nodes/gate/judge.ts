@@ -3,6 +3,8 @@
 export interface PairState {
   /** `server` is the node that has answered the client, or empty. */
   readonly vips: readonly { vip: string; holders: readonly string[]; server: string }[];
+  /** The nodes that have the virtual route, if the form has one. */
+  readonly routers?: readonly string[];
   /** The role that the notify scripts have left on each node. It is empty if the node is off. */
   readonly roles: Readonly<Record<string, string>>;
   /** The nodes on which Keepalived is stopped, or which do not see all nodes online in the cluster. */
@@ -30,6 +32,9 @@ export function judgeRecovery(state: PairState, preempts: boolean): string[] {
     ...state.vips
       .filter(({ holders }) => holders.join() !== active)
       .map(({ vip, holders }) => `${vip} is on ${holders.join(' and ') || 'no node'}`),
+    ...(state.routers && state.routers.join() !== active
+      ? [`the route is on ${state.routers.join(' and ') || 'no node'}`]
+      : []),
     ...state.nodesOut.map((node) => `${node} is out, or sees a node that is out`),
     ...Object.keys(state.roles).flatMap((node) =>
       judgeRole(state, node, node === active ? 'MASTER' : 'BACKUP'),

@@ -1,18 +1,18 @@
 // One of the two pairs of a run. The witness keeps Keepalived, and the other pair is migrated.
 
 import { readFileSync } from 'node:fs';
-import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
+import { type CommandResult, runCommand } from '../../../src/cli/nodes/run-command.ts';
 import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
 import { askForUnits } from '../../../src/collect/named-units.ts';
 import { waitForExit } from '../data/data-nodes.ts';
 import { nodeOutputDirectory } from '../harness/bundle.ts';
 import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
-import { runPlainScript } from '../harness/plain-scripts.ts';
 import { startRequestLog } from '../harness/request-log.ts';
 import { startQuorumDevice } from '../services/service-pair.ts';
-import { type Form, listKeepalivedFiles, listNodes, roleFile, web } from './forms.ts';
+import { type Form, hasQuorumDevice, listKeepalivedFiles, listNodes, roleFile, web } from './forms.ts';
 import type { PairState } from './judge.ts';
+import { addSecondNetwork } from './second-network.ts';
 
 /** A shutdown that takes this long has failed the gate, and ends with a power cut. */
 const longestShutdownMs = 60_000;
@@ -31,6 +31,12 @@ const writeHaproxyConfiguration = (node: string): string => `defaults
  mode http\n timeout connect 1s\n timeout client 60s\n timeout server 60s
 frontend web\n bind *:8080\n http-request return status 200 content-type text/plain string ${node}\n`;
 
+/** A piece of a script's output, and the time at which it has arrived. */
+export interface TimedOutput {
+  readonly timeMs: number;
+  readonly text: string;
+}
+
 export class Pair {
   readonly cluster: LiveCluster;
   readonly form: Form;
@@ -39,6 +45,9 @@ export class Pair {
   isMigrated = false;
   /** The longest shutdown in the current event. */
   shutdownMs = 0;
+  /** The output of the last script. */
+  output: TimedOutput[] = [];
+  #lastTurn: Promise<unknown> = Promise.resolve();
 
   constructor(cluster: LiveCluster, form: Form) {
     this.cluster = cluster;
@@ -49,6 +58,7 @@ export class Pair {
   async startKeepalived(): Promise<void> {
     const { nodes } = this;
     if (this.cluster.nodes.length > nodes.length) await startQuorumDevice(this.cluster);
+    if (this.form.hasSecondNetwork) await addSecondNetwork(this.cluster, nodes);
     await Promise.all(nodes.map((node) => this.#installServices(node)));
     // With nopreempt, lb1 must be the first.
     for (const node of nodes) {
@@ -83,6 +93,12 @@ export class Pair {
     await Promise.all(this.nodes.map((node) => this.cluster.run(node, script)));
   }
 
+  /** Runs an action when those of the earlier calls have ended. */
+  takeTurn(action: () => Promise<unknown>): Promise<unknown> {
+    this.#lastTurn = this.#lastTurn.then(action);
+    return this.#lastTurn;
+  }
+
   async shutDown(node: string): Promise<void> {
     const beganMs = Date.now();
     await this.cluster.tryRun(node, 'systemctl poweroff --no-block');
@@ -99,7 +115,7 @@ export class Pair {
     const isIn = this.isMigrated
       ? `timeout 5 crm_mon -1 | grep -qF 'Online: [ ${nodes.join(' ')} ]'`
       : 'systemctl is-active --quiet keepalived';
-    const script = `echo "$(sort -V ${roleFile} | tail -n 1 | cut -d ' ' -f 3)"; ${isIn} && echo in || echo out; ip -br -4 address | xargs`;
+    const script = `echo "$(sort -V ${roleFile} | tail -n 1 | cut -d ' ' -f 3)"; ${isIn} && echo in || echo out; ip -br address | xargs; ip route | xargs`;
     const [reports, answers] = await Promise.all([
       Promise.all(nodes.map(async (node) => (await cluster.tryRun(node, script)).stdout.split('\n'))),
       Promise.all(
@@ -113,6 +129,9 @@ export class Pair {
     ]);
     return {
       roles: Object.fromEntries(nodes.map((node, index) => [node, reports[index]?.[0] ?? ''])),
+      ...(form.route && {
+        routers: nodes.filter((_, index) => reports[index]?.[3]?.includes(`${form.route} via`)),
+      }),
       nodesOut: nodes.filter((_, index) => reports[index]?.[1] !== 'in'),
       vips: form.services.map(({ vip }, service) => ({
         vip,
@@ -122,19 +141,38 @@ export class Pair {
     };
   }
 
+  /** Runs a command that starts a script, and records its output. The plain rollback.sh reads the answer yes. */
+  runScript(node: string, command: string): Promise<CommandResult> {
+    const output: TimedOutput[] = [];
+    this.output = output;
+    return runCommand(
+      this.cluster.buildMachineCommand(node, 'bash', '-c', `exec 2>&1; ${command}`),
+      'yes\n',
+      (text) => output.push({ timeMs: Date.now(), text }),
+    );
+  }
+
   migrate(): Promise<CommandResult> {
-    const { options } = this.form;
-    const device = options.includes('--quorum-device') ? '--device-password-file password' : '';
-    const command = options.includes('--plain')
+    const { form } = this;
+    const device = hasQuorumDevice(form) ? '--device-password-file password' : '';
+    const command = form.options.includes('--plain')
       ? writeAnsweredPlainMigration('bash migrate.sh')
-      : `bash migrate.sh --yes --password-file password ${device} 2>&1`;
-    return this.cluster.tryRun('lb1', `cd ${nodeOutputDirectory}\n${command}`);
+      : `bash migrate.sh --yes --password-file password ${device} ${form.usesMainCommand ? '--peer lb2' : ''}`;
+    return this.runScript('lb1', `cd ${nodeOutputDirectory}\n${command}`);
+  }
+
+  /** Rolls back from lb2. After the main command, that node gets the script that the run has left beside migrate.sh. */
+  async rollBack(): Promise<CommandResult> {
+    if (!this.form.usesMainCommand) return this.runStoredScript('lb2', 'rollback.sh');
+    const script = await this.cluster.run('lb1', `cat ${nodeOutputDirectory}/rollback.sh`);
+    await this.cluster.writeFile('lb2', '/root/archive/rollback.sh', script);
+    return this.runScript('lb2', 'bash /root/archive/rollback.sh --yes');
   }
 
   /** Runs the copy of a script that the migration has stored on a node. */
   runStoredScript(node: string, name: 'check.sh' | 'rollback.sh'): Promise<CommandResult> {
     return this.form.options.includes('--plain')
-      ? runPlainScript(this.cluster, node, `"$(ls -t /var/lib/kp2pcm/*/${name} | head -n 1)"`)
-      : this.cluster.tryRun(node, `bash /var/lib/kp2pcm/cluster/scripts/${name} --yes 2>&1`);
+      ? this.runScript(node, `bash "$(ls -t /var/lib/kp2pcm/*/${name} | head -n 1)"`)
+      : this.runScript(node, `bash /var/lib/kp2pcm/cluster/scripts/${name} --yes`);
   }
 }

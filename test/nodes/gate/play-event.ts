@@ -142,6 +142,12 @@ async function compareTimes(witness: Pair, tested: Pair, sinceMs: number): Promi
   return rows.flatMap((row) => judgeTimes(...row));
 }
 
+async function setNeighbourLifetime(pairs: readonly Pair[], seconds: number): Promise<void> {
+  const script = `for table in arp ndisc; do ip ntable change name \${table}_cache dev eth0 base_reachable ${seconds * 1000}; done
+    ip neigh flush dev eth0; sleep 1`;
+  await Promise.all(pairs.map(({ cluster }) => cluster.run('client', script)));
+}
+
 /** Returns the faults of the migrated pair. Throws if Keepalived itself does not recover. */
 export async function playEvent(
   event: GateEvent,
@@ -153,6 +159,7 @@ export async function playEvent(
   const applyStep = (step: GateEvent['repair']): Promise<unknown> =>
     Promise.all(sides.flatMap(({ pair, hit }) => hit.map((node) => step?.(pair, node))));
   for (const { pair } of sides) pair.shutdownMs = 0;
+  if (event.hasLongNeighbourCache) await setNeighbourLifetime([witness, tested], 1200);
   const sinceMs = Date.now();
 
   await applyStep(event.cause);
@@ -169,6 +176,7 @@ export async function playEvent(
   if (after.length === 0) after.push(...(await waitForCheckScript(tested, node)));
   if (event.inspection)
     after.push(...((await tested.cluster.run(node, event.inspection)).match(/.+/g) ?? []));
+  if (event.hasLongNeighbourCache) await setNeighbourLifetime([witness, tested], 30);
   return [
     ...during.map((fault) => `before the repair, ${fault}`),
     ...after.map((fault) => `after the repair, ${fault}`),

@@ -1,13 +1,15 @@
 // One round of the gate: a migration, the events, a rollback and a second migration.
-import { copyOutputToNode, runScriptInDirectory } from '../harness/bundle.ts';
+import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
+import { copyOutputToNode } from '../harness/bundle.ts';
 import { LiveCluster, pause } from '../harness/live-cluster.ts';
 import { requireExitStatus } from '../harness/plain-scripts.ts';
-import { countHttpRequestsDuring } from '../harness/web-servers.ts';
+import type { RequestCounts } from '../harness/web-servers.ts';
 import { printLine } from '../prove/watch.ts';
 import { brokenService, type Target } from './event.ts';
 import { events } from './events.ts';
-import { type Form, getPeer, listNodes } from './forms.ts';
+import { type Form, getPeer, listMachines, listNodes } from './forms.ts';
 import { allowanceMs, getActiveNode, judgeServer } from './judge.ts';
+import { countRequestsDuring, describeGaps } from './lost-requests.ts';
 import { Pair } from './pair.ts';
 import { playEvent, waitForCheckScript, waitForRecovery, waitUntilFaultless } from './play-event.ts';
 import { regenerateForm, translateForm } from './scripts.ts';
@@ -15,67 +17,89 @@ import { regenerateForm, translateForm } from './scripts.ts';
 /** The steps after the events. The first rollback finds the VIPs on another node than the next migration does. */
 export const closingSteps = ['rollback-after-failover', 'migrate', 'rollback-with-late-keepalived'];
 
+/** The witness keeps Keepalived. */
+interface Pairs {
+  readonly witness: Pair;
+  readonly tested: Pair;
+}
+
 async function runScriptUnderRequests(
-  pair: Pair,
+  { witness, tested }: Pairs,
   script: 'migrate.sh' | 'rollback.sh',
-  run = () => (script === 'migrate.sh' ? pair.migrate() : pair.runStoredScript('lb2', script)),
+  run: () => Promise<CommandResult>,
 ): Promise<string[]> {
-  const faults: string[] = [];
-  let output = '';
-  const watch = async ([service, ...others]: Form['services']): Promise<void> => {
-    if (!service) {
-      output = requireExitStatus(0, await run());
-      pair.isMigrated = script === 'migrate.sh';
+  let counts: RequestCounts[] = [];
+  const countsOfWitness = await countRequestsDuring(witness, async () => {
+    counts = await countRequestsDuring(tested, async () => {
+      requireExitStatus(0, await run());
+      tested.isMigrated = script === 'migrate.sh';
       // Keepalived and Pacemaker may still react after the script has ended.
-      return pause(4000);
-    }
-    const { vip, port } = service;
-    const [counts] = await countHttpRequestsDuring(pair.cluster, vip, [port], () => watch(others));
-    const text = `${counts?.failed} of ${counts?.sent} requests to ${vip} have failed`;
+      await pause(4000);
+    });
+  });
+  const gapsOfWitness = countsOfWitness.flatMap(({ gaps }) => gaps);
+  const faults = counts.flatMap(({ sent, failed, gaps }, index) => {
+    const text = `${failed} of ${sent} requests to ${tested.form.services[index]?.vip} have failed`;
     printLine(`        ${text}`);
-    if (!counts?.sent || counts.failed > 0) faults.push(text);
-  };
-  await watch(pair.form.services);
-  if (faults.length > 0) printLine(output);
+    return sent > 0 && failed === 0
+      ? []
+      : [text, ...describeGaps(gaps, gapsOfWitness, tested.output)].join('\n');
+  });
+  if (faults.length > 0) printLine(tested.output.map(({ text }) => text).join(''));
   return faults;
 }
 
-async function migrate(pair: Pair): Promise<string[]> {
+/** A state file that stays would make the next migration take its resource for running. */
+async function rollBack(pairs: Pairs): Promise<string[]> {
+  const { tested } = pairs;
+  const faults = await runScriptUnderRequests(pairs, 'rollback.sh', () => tested.rollBack());
+  for (const node of tested.nodes) {
+    const files = await tested.cluster.run(node, 'find /run/resource-agents -type f | xargs -r');
+    if (files) faults.push(`the rollback has left state files on ${node}: ${files}`);
+  }
+  return faults;
+}
+
+async function migrate(pairs: Pairs): Promise<string[]> {
+  const pair = pairs.tested;
   return [
-    ...(await runScriptUnderRequests(pair, 'migrate.sh')),
+    ...(await runScriptUnderRequests(pairs, 'migrate.sh', () => pair.migrate())),
     ...(await waitForRecovery(pair)),
     ...(await waitForCheckScript(pair, 'lb2')),
   ];
 }
 
-async function rollBackAfterFailover(pair: Pair): Promise<string[]> {
+async function rollBackAfterFailover(pairs: Pairs): Promise<string[]> {
+  const pair = pairs.tested;
   const node = getActiveNode(await pair.readState());
   await brokenService.cause(pair, node);
   const faults = await waitUntilFaultless(allowanceMs, async () =>
     judgeServer(await pair.readState(), getPeer(node)),
   );
-  faults.push(...(await runScriptUnderRequests(pair, 'rollback.sh')));
+  faults.push(...(await rollBack(pairs)));
   await brokenService.repair(pair, node);
   if (pair.form.check.includes('stop keepalived')) await pair.cluster.run(node, 'systemctl start keepalived');
   return [...faults, ...(await waitForRecovery(pair))];
 }
 
-async function rollBackWithLateKeepalived(pair: Pair): Promise<string[]> {
+async function rollBackWithLateKeepalived(pairs: Pairs): Promise<string[]> {
+  const pair = pairs.tested;
   await pair.runOnAll(`printf '[Service]\\nExecStartPre=/bin/sleep 6\\n' |
     install -D -m 644 /dev/stdin /etc/systemd/system/keepalived.service.d/late.conf; systemctl daemon-reload`);
-  return [...(await runScriptUnderRequests(pair, 'rollback.sh')), ...(await waitForRecovery(pair))];
+  return [...(await rollBack(pairs)), ...(await waitForRecovery(pair))];
 }
 
 /**
  * Runs the rollback.sh of the first migration, alone in its directory. If an update has changed the plan ID, that script
  * must refuse. The archive then gets the script of the update, as the manual says.
  */
-async function rollBackWithArchivedScript(pair: Pair, release?: string): Promise<string[]> {
+async function rollBackWithArchivedScript(pairs: Pairs, release?: string): Promise<string[]> {
+  const pair = pairs.tested;
   const { cluster } = pair;
   const [directory, stored] = ['/root/archive', '/var/lib/kp2pcm/cluster/scripts/rollback.sh'];
   const archive = translateForm(pair.form, release).filter(({ name }) => name === 'rollback.sh');
   await copyOutputToNode(cluster, 'lb2', archive, directory);
-  const run = () => runScriptInDirectory(cluster, 'lb2', directory, 'rollback.sh');
+  const run = () => pair.runScript('lb2', `cd ${directory}; bash rollback.sh --yes`);
   const readPlanId = (path: string): Promise<string> => cluster.run('lb2', `grep ^PLAN_ID= ${path}`);
   if ((await readPlanId(`${directory}/rollback.sh`)) !== (await readPlanId(stored))) {
     const refusal = requireExitStatus(1, await run());
@@ -83,17 +107,18 @@ async function rollBackWithArchivedScript(pair: Pair, release?: string): Promise
     if (!refusal.includes(stored)) return ['the outdated rollback.sh does not name the right one'];
     await cluster.run('lb2', `cp ${stored} ${directory}`);
   }
-  return [...(await runScriptUnderRequests(pair, 'rollback.sh', run)), ...(await waitForRecovery(pair))];
+  return [...(await runScriptUnderRequests(pairs, 'rollback.sh', run)), ...(await waitForRecovery(pair))];
 }
 
-async function playStep(step: string, witness: Pair, tested: Pair, release?: string): Promise<string[]> {
+async function playStep(step: string, pairs: Pairs, release?: string): Promise<string[]> {
+  const { witness, tested } = pairs;
   if (step === 'update') await copyOutputToNode(tested.cluster, 'lb1', translateForm(tested.form));
   if (step === 'regenerate')
     await copyOutputToNode(tested.cluster, 'lb1', regenerateForm(tested.form, release));
-  if (['migrate', 'update', 'regenerate'].includes(step)) return migrate(tested);
-  if (step === 'archived-rollback') return rollBackWithArchivedScript(tested, release);
-  if (step === 'rollback-after-failover') return rollBackAfterFailover(tested);
-  if (step === 'rollback-with-late-keepalived') return rollBackWithLateKeepalived(tested);
+  if (['migrate', 'update', 'regenerate'].includes(step)) return migrate(pairs);
+  if (step === 'archived-rollback') return rollBackWithArchivedScript(pairs, release);
+  if (step === 'rollback-after-failover') return rollBackAfterFailover(pairs);
+  if (step === 'rollback-with-late-keepalived') return rollBackWithLateKeepalived(pairs);
   const [, name = '', target] = /^(.*):(active|other|both)$/.exec(step) ?? [];
   const event = events[name];
   if (!event) throw new Error(`There is no step ${step}. An example is reboot:active.`);
@@ -115,7 +140,7 @@ export async function playRound(form: Form, steps: readonly string[], release?: 
   const files = translateForm(form, release);
   const clusters = await Promise.all([
     LiveCluster.boot(`${name}-k`, nodes),
-    LiveCluster.boot(name, form.options.includes('lb3') ? [...nodes, 'lb3'] : nodes),
+    LiveCluster.boot(name, listMachines(form)),
   ]);
   const [witness, tested] = [new Pair(clusters[0], form), new Pair(clusters[1], form)];
   const found: string[] = [];
@@ -126,7 +151,7 @@ export async function playRound(form: Form, steps: readonly string[], release?: 
     for (const step of ['migrate', ...steps]) {
       const sinceMs = Date.now();
       printLine(`== ${step}`);
-      const faults = await playStep(step, witness, tested, release).catch(async (error) => {
+      const faults = await playStep(step, { witness, tested }, release).catch(async (error) => {
         for (const pair of [witness, tested]) await printJournals(pair, sinceMs);
         throw error;
       });

@@ -18,6 +18,7 @@ function writeScripts(form: Form, write: (collected: CollectedNodes) => Files): 
     ...(form.units && { '/kp2pcm-facts.json': writeFacts(form, node) }),
   }));
   try {
+    if (form.settings) collected.addSettings(JSON.stringify(form.settings));
     return write(collected).filter(({ name }) => name.endsWith('.sh'));
   } finally {
     collected.remove();
@@ -26,7 +27,9 @@ function writeScripts(form: Form, write: (collected: CollectedNodes) => Files): 
 
 /** Returns the scripts that these sources, or the checkout of another release, write for a form. */
 export const translateForm = (form: Form, release?: string): Files =>
-  writeScripts(form, (collected) => collected.translate(form.options, release));
+  writeScripts(form, (collected) =>
+    collected[form.usesMainCommand ? 'translateOneFile' : 'translate'](form.options, release),
+  );
 
 /** Returns the scripts that the installed package makes of the output directory of a release. */
 export const regenerateForm = (form: Form, release?: string): Files =>

@@ -32,19 +32,20 @@ async def time_request(address: str, port: int) -> Tuple[float, bool]:
         return began, False
 
 
-def summarize(port: int, results: List[Tuple[float, bool]]) -> Dict[str, int]:
-    gaps_s = [0.0]
-    failing_since = None
+def summarize(port: int, results: List[Tuple[float, bool]]) -> Dict[str, object]:
+    gaps = []  # type: List[List[int]]
+    was_failing = False
+    clock_offset_s = time.time() - time.monotonic()
     for began, succeeded in results:
-        if succeeded:
-            failing_since = None
-            continue
-        if failing_since is None:
-            failing_since = began
-            gaps_s.append(0.0)
-        gaps_s[-1] = began - failing_since + INTERVAL_S
+        if not succeeded:
+            began_ms = round((began + clock_offset_s) * 1000)
+            if not was_failing:
+                gaps.append([began_ms, began_ms])
+            gaps[-1][1] = began_ms + round(INTERVAL_S * 1000)
+        was_failing = not succeeded
     failed = sum(not succeeded for _, succeeded in results)
-    times = {"longestGapMs": round(max(gaps_s) * 1000), "failedMs": round(sum(gaps_s) * 1000)}
+    lengths_ms = [end - start for start, end in gaps]
+    times = {"longestGapMs": max(lengths_ms, default=0), "failedMs": sum(lengths_ms), "gaps": gaps}
     return {"port": port, "sent": len(results), "failed": failed, **times}
 
 

@@ -27,4 +27,4 @@ def watch(address: str, port: str) -> None:
 
 
 for target in sys.argv[1:]:
-    threading.Thread(target=watch, args=target.split(":")).start()
+    threading.Thread(target=watch, args=target.rsplit(":", 1)).start()

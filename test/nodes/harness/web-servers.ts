@@ -1,5 +1,6 @@
 import { runWithClientProgram } from './client-program.ts';
 import type { LiveCluster } from './live-cluster.ts';
+import type { Period } from './request-log.ts';
 
 /** The result of the HTTP requests that http-client.py sent to one port. */
 export interface RequestCounts {
@@ -9,6 +10,7 @@ export interface RequestCounts {
   readonly longestGapMs: number;
   /** The sum of all gaps. */
   readonly failedMs: number;
+  readonly gaps: readonly Period[];
 }
 
 /**

@@ -34,12 +34,30 @@ export class CollectedNodes {
    * @param release The checkout of another release, whose built command is used instead of these sources.
    */
   translate(options: readonly string[], release?: string): { name: string; text: string }[] {
+    this.runProgram([...options, '-o', 'out', ...this.nodes.map((node) => `${node}/`)], '.', release);
+    return this.readOutput();
+  }
+
+  /** Runs `kp2pcm keepalived.conf > migrate.sh` in /etc/keepalived of the first node. */
+  translateOneFile(options: readonly string[], release?: string): { name: string; text: string }[] {
+    const directory = `${this.nodes[0]}/etc/keepalived`;
+    return [
+      { name: 'migrate.sh', text: this.runProgram([...options, 'keepalived.conf'], directory, release) },
+    ];
+  }
+
+  /** Writes kp2pcm.yaml to where kp2pcm looks for it, with the files of all nodes and with one file. */
+  addSettings(text: string): void {
+    for (const directory of ['.', `${this.nodes[0]}/etc/keepalived`])
+      writeFileSync(join(this.directory, directory, 'kp2pcm.yaml'), text);
+  }
+
+  private runProgram(words: readonly string[], directory: string, release?: string): string {
     const program = release
       ? [join(release, 'dist/kp2pcm.cjs')]
       : ['--import', getSourcePath('build/register.mjs'), getSourcePath('src/cli/main.ts')];
-    const words = [...program, ...options, '-o', 'out', ...this.nodes.map((node) => `${node}/`)];
-    execFileSync(process.execPath, words, { cwd: this.directory, stdio: 'pipe' });
-    return this.readOutput();
+    const cwd = join(this.directory, directory);
+    return execFileSync(process.execPath, [...program, ...words], { cwd, stdio: 'pipe', encoding: 'utf8' });
   }
 
   /** Installs the npm package of these sources, and writes the output directory again, as the manual does. */
