@@ -19,6 +19,7 @@ export function collectValuesForDrift(plan: Plan, pcs: PcsDialect) {
     functions: [
       copyShellFunctions(['quote_words', 'node_read_xml', 'print_command_for_last_nodes']),
       copyShellFunctions(['describe_lost_address', 'advise_on_standby']),
+      copyScriptPart('remedies'),
       copyScriptPart('pcs-commands'),
       copyScriptPart('plan-drift'),
       copyScriptPart('operation-drift'),

@@ -115,6 +115,7 @@ const parts: readonly ScriptPart[] = [
   { name: 'pacemaker', in: scriptsThatInspectCluster },
   { name: 'node-state', in: scriptsThatInspectCluster },
   { name: 'checklist', in: scriptsThatInspectCluster },
+  { name: 'remedies', in: scriptsThatInspectCluster },
   { name: 'unseen-nodes', in: scriptsThatRunChecks },
   { name: 'failing-checks', in: scriptsThatRunChecks },
   {

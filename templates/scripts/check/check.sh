@@ -182,7 +182,7 @@ exit_unless_pacemaker_is_in_charge() {
   if [[ -n $cause ]]; then
     rank=script report_failed_check "$cause"
   elif [[ $is_running == no ]]; then
-    rank=node report_failed_check "the cluster is not running on $this_node$advice. Run there: pcs cluster start"
+    rank=node report_failed_check "$(advise_on_stopped_cluster "$this_node" "$advice")"
   elif [[ ${#holders[@]} == 0 && -n $(list_unseen_nodes) ]] && run_hook_or_default is_outvoted false; then
     status=1
   else

@@ -165,7 +165,7 @@ check_nodes_can_take_vips() {
       maintenance:*) text="$node is in maintenance mode. When its services are healthy, run: pcs node unmaintenance $node" ;;
       *:active) text="$node runs the cluster, but has no contact to $this_node. Repair the network, and open UDP port 5405" ;;
       *:) text="$node is offline. Boot it, or repair its network. If it is up, run there: pcs cluster start" ;;
-      *) text="the cluster is not running on $node. Run there: pcs cluster start" ;;
+      *) text=$(advise_on_stopped_cluster "$node") ;;
     esac
     rank=node report_failed_check "$text"
   done
@@ -173,6 +173,10 @@ check_nodes_can_take_vips() {
   text='When all services are healthy, run: pcs property set maintenance-mode=false'
   rank=node run_check_and_print_ok_or_failure "the cluster is not in maintenance mode" \
     "the cluster is in maintenance mode, so it manages nothing. $text" test "$(read_cluster_property maintenance-mode)" != true
+}
+
+advise_on_stopped_cluster() { # NODE [FURTHER-FACT]
+  on_node "$1" node_describe_lockout "$1" || echo "the cluster is not running on $1${2:-}. Run there: pcs cluster start"
 }
 
 # kp2pcm-own-address sets a transient standby, which `pcs node unstandby` does not end.
@@ -192,7 +196,7 @@ check_cluster() {
   rank=effect run_check_and_print_ok_or_failure "no action has failed" \
     "actions have failed. Fix the cause that pcs status names, then run: pcs resource cleanup" test -z "${pacemaker[failure]:-}"
   if has_cutover_constraints; then
-    report_failed_check "the cutover has left temporary constraints. Run migrate.sh --step cutover again"
+    report_failed_check "a cutover or change has left temporary constraints. Run migrate.sh again"
   fi
   report_manual_constraints
   moves=$(list_pending_moves --live-check 2>/dev/null | xargs)
@@ -279,7 +283,7 @@ check_services_enabled_at_boot() {
   local node text
   for node in "${reachable_nodes[@]}"; do
     if runs_keepalived "$node"; then
-      report_failed_check "Keepalived runs on $node. Run there: systemctl disable --now $KEEPALIVED_UNIT"
+      report_failed_check "$(advise_on_running_keepalived "$node" "$KEEPALIVED_UNIT")"
     elif [[ ${facts["$node UnitFileState"]} == enabled ]]; then
       rank=later report_failed_check "Keepalived would start at the next boot of $node. Run there: systemctl disable $KEEPALIVED_UNIT"
     elif [[ -n ${facts["$node starter"]:-} ]]; then

@@ -61,6 +61,7 @@ node_find_disk_and_link_faults() { # "VIP INTERFACE"...
   # Report a file system with less than 4 MB free. Corosync and Pacemaker write to /dev/shm, and the agents to /run.
   { df -Pk /dev/shm /run /var/lib/pacemaker 2>/dev/null || true; } |
     awk 'NR > 1 && $4 < 4096 { print "the file system " $6 " is full, so the cluster cannot work there" }'
+  node_describe_unsaved_cib
   for interface in $(printf '%s\n' "${@#* }" | sort -u | grep -vx -e - -e lo); do
     if ! link=$(ip -o link show dev "$interface" 2>/dev/null); then
       echo "there is no interface $interface for the VIPs"
