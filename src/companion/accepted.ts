@@ -46,6 +46,12 @@ export function findAcceptedWarnings(
   return entries;
 }
 
+/** Up to 0.6.0, an include that the node lacks got KP010. In 0.9.1, Requires= and PartOf= got KP730. */
+const laterCodes = new Map([
+  ['KP010', 'KP680'],
+  ['KP730', 'KP736'],
+]);
+
 /** These match two neighbouring characters of one name, and of one number. */
 const [insideName, insideNumber] = [/^[\w-]{2}$/, /^\d{2}$/];
 
@@ -57,8 +63,7 @@ function selectWarningsOfEntry(
   { message, about }: AcceptedMessage,
   diagnostics: readonly Diagnostic[],
 ): Diagnostic[] {
-  // Up to 0.6.0, an include that the node lacks got KP010.
-  const codes = message.value === 'KP010' ? ['KP010', 'KP680'] : [message.value];
+  const codes = [message.value, laterCodes.get(message.value)];
   const warnings = diagnostics.filter(({ severity, code }) => severity === 'warning' && codes.includes(code));
   if (about === undefined) return warnings;
   const select = (forbiddenCut: RegExp): Diagnostic[] =>

@@ -24,11 +24,14 @@ export const obstacleFindings = defineMessageTypes({
     kp2pcm collect writes kp2pcm-facts.json into the directory of each node. Corosync gets addresses from the facts only
     if all nodes have them. kp2pcm also knows neither the system of a node without facts, nor which scripts it lacks.`,
   stoppedFromOutside: `KP730 warning: a job or another unit stops Keepalived
-    That moves no VIP in the cluster. Use a check instead. The VIPs then fail back, unless you set nopreempt.`,
+    That moves no VIP in the cluster. Use a check instead. The VIPs then fail back, unless you set nopreempt.
+    For planned work, use pcs node standby.`,
   returnIsLost: `KP731 warning: a node no longer returns by itself
     Restart= or a job starts a stopped Keepalived again, but does not end a standby. Let the check fail instead.`,
   startedFromOutside: `KP732 warning: a job starts Keepalived
     After the migration, the job fails, or starts Keepalived beside Pacemaker.`,
   checkNeedsPeer: `KP733 warning today: a check needs the peer of DRBD
     The check fails on the surviving node, and so prevents the failover.`,
+  stoppedOnRequest: `KP736 warning: a requested stop of another unit no longer moves the VIPs
+    Requires= and PartOf= pass a stop or restart on to Keepalived, but not a crash.`,
 });

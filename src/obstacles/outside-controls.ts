@@ -32,6 +32,8 @@ export function warnOfOutsideControls(
 }
 
 const lastSteps = 'Try that with Keepalived, and collect again';
+const plannedWork =
+  'A job for planned work needs no check: accept this warning, and let the job run `pcs node standby` and `pcs node unstandby` from the cutover on';
 
 function adviseCheckOfUnit(unit: string, nextSteps: string): string {
   const script = `script "/usr/bin/systemctl is-active --quiet ${unit}"`;
@@ -56,13 +58,22 @@ function warnOfControl(
     return report(obstacleFindings.stoppedFromOutside, {
       summary: `a job stops Keepalived in ${file}`,
       detail,
-      help: adviseCheckOfUnit(subject, `It must test the same as the job. Then remove the job. ${lastSteps}`),
+      help: adviseCheckOfUnit(
+        subject,
+        `It must test the same as the job. Then remove the job. ${lastSteps}. ${plannedWork}`,
+      ),
     });
   if (kind === 'bound')
     return report(obstacleFindings.stoppedFromOutside, {
       summary: `systemd stops Keepalived together with ${subject}`,
       detail,
       help: adviseCheckOfUnit(subject, lastSteps),
+    });
+  if (kind === 'requires')
+    return report(obstacleFindings.stoppedOnRequest, {
+      summary: `systemd stops Keepalived together with ${subject}, but not at a crash`,
+      detail: `Only a requested stop or restart moves the VIPs today. With Pacemaker, it moves none. ${places}`,
+      help: `only if the VIPs need this service, ${adviseCheckOfUnit(subject, 'Otherwise accept this warning')}`,
     });
   if (hasStandby && (kind === 'restart' || kind === 'revives'))
     return report(obstacleFindings.returnIsLost, {

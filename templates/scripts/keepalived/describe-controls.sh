@@ -1,10 +1,10 @@
 # Prints a problem for each control of Keepalived whose kind is among the lost ones, and a warning for any other start.
-# The remedies are those of KP730 to KP732. `\n` stands for a line break.
+# The remedies are those of KP730 to KP732, and KP736. `\n` stands for a line break.
 node_describe_keepalived_controls() { # UNIT LOST-KIND...
   local kind subject place name check found
   found=$(node_find_keepalived_controls "$1" < <(node_expand_keepalived_conf "$1" 2>/dev/null))
   while read -r kind subject place && [[ -n $kind ]]; do
-    if [[ $kind != bound ]]; then subject=SERVICE; fi
+    if [[ $kind != bound && $kind != requires ]]; then subject=SERVICE; fi
     name=chk_${subject//[^A-Za-z0-9]/_}
     check="\n   vrrp_script $name {\n     script \"/usr/bin/systemctl is-active --quiet $subject\"\n   }"
     check+="\n   track_script { # in each vrrp_instance\n     $name\n   }"
@@ -12,6 +12,10 @@ node_describe_keepalived_controls() { # UNIT LOST-KIND...
     case $kind in
       harmless-revives | harmless-boots)
         echo "warn $place starts Keepalived, which must stay stopped. Remove that command at the cutover."
+        ;;
+      harmless-requires)
+        echo "warn $place stops Keepalived together with $subject. Only a requested stop or restart moves the VIPs" \
+          "today, and that ends at the cutover. Add this check only if the VIPs need this service:$check"
         ;;
       harmless-*) ;;
       restart | revives)
@@ -24,7 +28,8 @@ node_describe_keepalived_controls() { # UNIT LOST-KIND...
           "Add this check:$check"
         ;;
       *)
-        echo "problem $place stops or restarts Keepalived. That failover would be lost. Test the same in a check, as" \
+        echo "problem $place stops or restarts Keepalived. That failover would be lost. For planned work, use" \
+          "pcs node standby and pcs node unstandby from the cutover on. Otherwise test the same in a check, as" \
           "this one does for the unit SERVICE. Then remove that job or command:$check"
         ;;
     esac

@@ -5,15 +5,15 @@
 #   job      a job stops Keepalived                 bound    its unit stops with the unit SUBJECT, which no check names
 #   revives  a job starts it                        restart  Restart=SUBJECT undoes the signal of a script
 #   boots    a job starts it only at boot           check, notify, inline  a command in keepalived.conf controls it
+#   requires  like bound, but only at a requested stop or restart of SUBJECT
 node_find_keepalived_controls() { # UNIT
   local LC_ALL=C conf own checks files key value place unit
   conf=$(cat)
   own=$(node_follow_commands - <<<"$conf")
-  # A check with a weight may never move a VIP. The weight in a track block overrides that of the definition.
-  checks=$(awk '$2 ~ /^vrrp_(script|track_process)$/ { name = $3 } $2 == "weight" { weight[name] = $3 + 0 }
-    $3 != "weight" { named[$2] } $3 == "weight" && $4 == 0 { zero[$2] }
+  # Each tracked check counts. The translation reports a weight that is too small.
+  checks=$(awk '$2 ~ /^vrrp_(script|track_process)$/ { name = $3 } { named[$2] }
     $2 ~ /^(script|process)$/ { line[name] = $0 }
-    END { for (name in line) if (name in zero || name in named && !weight[name]) print line[name] }' <<<"$conf")
+    END { for (name in line) if (name in named) print line[name] }' <<<"$conf")
   checks=$(cut -f 2- <<<"$checks" && node_follow_commands - <<<"$checks" | sed -n 's/^read - //p' |
     xargs -rd '\n' sed 's/#.*//') || true
   mapfile -t files < <(node_list_job_files "$1" && node_list_shell_loops "$1")
@@ -37,7 +37,8 @@ node_find_keepalived_controls() { # UNIT
             if [[ $checks == *"${unit%.*}"* || $(systemctl show --property=Type -- "$unit") == *=oneshot ]]; then
               continue
             fi
-            echo "bound $unit $place"
+            # Only BindsTo= passes on the exit of a service (systemd.unit(5)).
+            if [[ $key == BindsTo ]]; then echo "bound $unit $place"; else echo "requires $unit $place"; fi
             ;;
         esac
       done
