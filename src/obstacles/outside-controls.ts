@@ -5,8 +5,8 @@ import { groupByKey } from '../collections/group-by-key.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import type { KeepalivedControl } from '../keepalived/node-facts.ts';
 import { standbyProgram } from '../keepalived/scripts/line-edits.ts';
+import { describeControlPlaces } from '../plan/control-places.ts';
 import type { Plan } from '../plan/plan.ts';
-import { joinWithAnd } from '../text/phrases.ts';
 import { obstacleFindings } from './findings.ts';
 
 export function warnOfOutsideControls(
@@ -17,19 +17,18 @@ export function warnOfOutsideControls(
   const controls = configurations.flatMap(({ node, facts }) =>
     (facts?.controls ?? []).map((control) => ({ ...control, node })),
   );
-  // The removal of a job that stops Keepalived also removes its starts.
+  // The starts in a job that stops Keepalived belong to its warning, because they are removed or accepted with the job.
   const jobs = new Set(controls.flatMap(({ kind, file }) => (kind === 'job' ? file : [])));
   const alike = groupByKey(
-    controls.filter(({ kind, file }) => kind === 'job' || !jobs.has(file)),
+    controls.map((one) => (isStart(one.kind) && jobs.has(one.file) ? { ...one, kind: 'job' } : one)),
     ({ kind, subject, file }) => `${kind} ${subject} ${file}`,
   );
-  return [...alike.values()].flatMap((same) => {
-    const places = [...groupByKey(same, ({ file, line }) => `${file}:${line}`)].map(
-      ([place, found]) => `${place} on ${joinWithAnd(found.map(({ node }) => node))}`,
-    );
-    return warnOfControl(same[0], `See ${places.join(', ')}.`, hasStandby) ?? [];
-  });
+  return [...alike.values()].flatMap(
+    (same) => warnOfControl(same[0], describeControlPlaces(same), hasStandby) ?? [],
+  );
 }
+
+const isStart = (kind: string): boolean => kind === 'revives' || kind === 'boots';
 
 const lastSteps = 'Try that with Keepalived, and collect again';
 const plannedWork =
@@ -81,7 +80,7 @@ function warnOfControl(
       detail: `In the cluster, that node stays on standby until you let it in. ${places}`,
       help: `let a check fail with exit 1 in place of the stop, and track it in each vrrp_instance without a weight. ${kind === 'revives' ? 'Then remove the job. ' : ''}${lastSteps}`,
     });
-  if (kind !== 'revives' && kind !== 'boots') return undefined;
+  if (!isStart(kind)) return undefined;
   return report(obstacleFindings.startedFromOutside, {
     summary: `a job starts Keepalived in ${file}`,
     detail: `After the migration, Keepalived must stay stopped. ${places}`,

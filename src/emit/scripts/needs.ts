@@ -2,6 +2,7 @@ import { findReleasesWithSameParsing } from '../../../grammar/source/release.ts'
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { listEditWords } from '../../keepalived/scripts/line-edits.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
+import { listAcceptedControls } from '../../plan/control-places.ts';
 import { mapGroupsToClonedServices } from '../../plan/downtime-by-event.ts';
 import { getValueThatMeansCheckFailed } from '../../plan/failed-check-value.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -210,6 +211,7 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
     ...listChecksThatAffectPlacement(plan),
     ...listRoleCheckDeclarations(plan),
     ...listStopDeclarations(plan, formatNodeName),
+    ...listAcceptedControls(plan).map((place) => ['accept_control_of_keepalived', place]),
     ...listReplicationDeclarations(plan, formatNodeName),
     ...listFailbackDelays(plan),
     ...listDrillWarnings(plan).map((text) => ['warn_before_drill', text]),

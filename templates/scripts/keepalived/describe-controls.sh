@@ -1,7 +1,7 @@
-# Prints a problem for each control of Keepalived whose kind is among the lost ones, and a warning for any other start.
-# The remedies are those of KP730 to KP732, and KP736. `\n` stands for a line break.
-node_describe_keepalived_controls() { # UNIT LOST-KIND...
-  local kind subject place name check found
+# Prints a problem for each control of Keepalived whose kind is among the lost ones, unless its place is accepted.
+# Most other findings are warnings. The remedies are those of KP730 to KP732, and KP736. `\n` stands for a line break.
+node_describe_keepalived_controls() { # UNIT LOST-KIND... ACCEPTED-PLACE...
+  local kind subject place name check found word severity
   found=$(node_find_keepalived_controls "$1" < <(node_expand_keepalived_conf "$1" 2>/dev/null))
   while read -r kind subject place && [[ -n $kind ]]; do
     if [[ $kind != bound && $kind != requires ]]; then subject=SERVICE; fi
@@ -9,6 +9,10 @@ node_describe_keepalived_controls() { # UNIT LOST-KIND...
     check="\n   vrrp_script $name {\n     script \"/usr/bin/systemctl is-active --quiet $subject\"\n   }"
     check+="\n   track_script { # in each vrrp_instance\n     $name\n   }"
     if [[ " ${*:2} " != *" $kind "* ]]; then kind=harmless-$kind; fi
+    severity=problem
+    for word in "${@:2}"; do
+      if [[ $word == "$place" || $word == "$place=$subject" ]]; then severity=warn; fi
+    done
     case $kind in
       harmless-revives | harmless-boots)
         echo "warn $place starts Keepalived, which must stay stopped. Remove that command at the cutover."
@@ -19,16 +23,16 @@ node_describe_keepalived_controls() { # UNIT LOST-KIND...
         ;;
       harmless-*) ;;
       restart | revives)
-        echo "problem $place restarts Keepalived after a script has stopped it, but nothing would end the standby of" \
+        echo "$severity $place restarts Keepalived after a script has stopped it, but nothing would end the standby of" \
           "that node. Let a check fail with exit 1 in place of the stop, and track it in each vrrp_instance without a" \
           "weight."
         ;;
       bound)
-        echo "problem $place stops Keepalived together with $subject. That failover would be lost." \
+        echo "$severity $place stops Keepalived together with $subject. That failover would be lost." \
           "Add this check:$check"
         ;;
       *)
-        echo "problem $place stops or restarts Keepalived. That failover would be lost. For planned work, use" \
+        echo "$severity $place stops or restarts Keepalived. That failover would be lost. For planned work, use" \
           "pcs node standby and pcs node unstandby from the cutover on. Otherwise test the same in a check, as" \
           "this one does for the unit SERVICE. Then remove that job or command:$check"
         ;;

@@ -40,6 +40,10 @@ script_copies=() handled_stops=()
 copy_script() { script_copies+=("$(quote_words "${@:2}")"); } # on NODE FILE [LINE OLD NEW]...
 accept_stops() { handled_stops+=("$2 $4"); }                  # on NODE in FILE
 
+# Records a job or a unit setting whose warning kp2pcm.yaml accepts.
+accepted_controls=()
+accept_control_of_keepalived() { accepted_controls+=("$1"); } # FILE:LINE[=UNIT]
+
 # Records that a check fails on some nodes by design.
 declare_role_check() { plan["succeeds-on $1"]=$2; } # ATTRIBUTE one-node|some-nodes
 
