@@ -84,6 +84,7 @@ export function parseFactLines(lines: readonly string[]): {
     },
     configurationAgents: listValues('configuration-agent'),
     controls: parseControls(listValues('control')),
+    isSearchUnfinished: lines.includes('control unfinished') || undefined,
     // The order on one interface is kept, because its primary address comes first.
     addresses: addresses
       .filter(isFixedAddress)
@@ -104,7 +105,7 @@ export function parseFactLines(lines: readonly string[]): {
 function parseControls(lines: readonly string[]): NodeFacts['controls'] {
   const controls = lines.flatMap((text) => {
     const [, kind, subject, file, line] =
-      /^(job|bound|requires|restart|revives|boots) (\S{1,255}) (.{1,1000}):([1-9]\d{0,8})$/.exec(
+      /^(job|bound|requires|restart|revives|boots|mentions) (\S{1,255}) (.{1,1000}):([1-9]\d{0,8})$/.exec(
         text.replace(/\p{C}/gu, '?'),
       ) ?? [];
     return kind && file

@@ -79,7 +79,7 @@ export async function collectNode(host: string, ask: AskNode): Promise<Reported<
       answered,
     ),
     diagnostics: [
-      ...[...doubts, ...describeUnknownRelease(facts)].map((doubt) =>
+      ...[...doubts, ...describeUnfinishedSearch(facts), ...describeUnknownRelease(facts)].map((doubt) =>
         report(collectFindings.uncertainFacts, { summary: `${host}: ${doubt}` }),
       ),
       ...answered.flatMap((request) => warnOfFileNotCopied(host, request)),
@@ -203,6 +203,14 @@ function warnOfFileNotCopied(host: string, { kind, path, answer }: AnsweredReque
     summary: `${host}: ${path} was not copied, because it ${reasons[answer]}`,
     help: path.includes('\ufffd') ? 'the name is not valid UTF-8: rename it on the node' : undefined,
   });
+}
+
+function describeUnfinishedSearch({ isSearchUnfinished }: NodeFacts): string[] {
+  return isSearchUnfinished
+    ? [
+        'the search for jobs that control Keepalived did not finish, so collect again when the node is less busy',
+      ]
+    : [];
 }
 
 function describeUnknownRelease(facts: NodeFacts): string[] {

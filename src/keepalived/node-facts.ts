@@ -30,6 +30,8 @@ export interface NodeFacts {
   readonly configurationAgents?: readonly string[] | undefined;
   /** What stops or starts Keepalived from outside. Absent if nothing does, and in the facts before kp2pcm 0.9.1. */
   readonly controls?: readonly KeepalivedControl[] | undefined;
+  /** True if the search for `controls` has failed or timed out. */
+  readonly isSearchUnfinished?: boolean | undefined;
   readonly addresses: readonly FixedAddress[];
   readonly servers: readonly RunningServer[];
   /** The services that the scripts name. Absent in the facts of kp2pcm 0.6.0. */
@@ -183,6 +185,7 @@ export function findInvalidFact(facts: unknown): string | undefined {
     controls: allowAbsence(
       expectList(expectKeys({ kind: line, subject: allowAbsence(line), file: line, line: positive })),
     ),
+    isSearchUnfinished: flag,
     addresses: expectList((value) => (isFixedAddress(value) ? undefined : '')),
     servers: expectList(
       expectKeys({

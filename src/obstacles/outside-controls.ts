@@ -6,17 +6,43 @@ import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import type { KeepalivedControl } from '../keepalived/node-facts.ts';
 import { standbyProgram } from '../keepalived/scripts/line-edits.ts';
 import { describeControlPlaces } from '../plan/control-places.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { ManualStep, Plan } from '../plan/plan.ts';
+import { joinWithAnd } from '../text/phrases.ts';
 import { obstacleFindings } from './findings.ts';
+
+const listControls = (configurations: readonly NodeConfiguration[]) =>
+  configurations.flatMap(({ node, facts }) =>
+    (facts?.controls ?? []).map((control) => ({ ...control, node })),
+  );
+
+/** Lists the tasks for the jobs that the search cannot judge. They are no warnings, because most such jobs are harmless. */
+export function listStepsForJobs(configurations: readonly NodeConfiguration[]): ManualStep[] {
+  const mentions = listControls(configurations).filter(({ kind }) => kind === 'mentions');
+  const unsearched = configurations.flatMap(({ node, facts }) => (facts?.isSearchUnfinished ? node : []));
+  const steps: ManualStep[] = [];
+  if (unsearched.length > 0)
+    steps.push({
+      title: 'Repeat the search for jobs that control Keepalived',
+      instruction: `The search did not finish on ${joinWithAnd(unsearched)}, so a failover may be lost without a warning. Collect again when the load is lower, or read the crontabs and timers yourself.`,
+      when: 'before',
+      from: [],
+    });
+  if (mentions.length > 0)
+    steps.push({
+      title: 'Read the jobs that name Keepalived',
+      instruction: `If a job asks for its role or whether it runs, the answer is wrong after the cutover. Test for the VIP instead, with \`test -n "$(ip -o address show to VIP)"\`. ${describeControlPlaces(mentions)}`,
+      when: 'before',
+      from: [],
+    });
+  return steps;
+}
 
 export function warnOfOutsideControls(
   configurations: readonly NodeConfiguration[],
   plan: Plan,
 ): Diagnostic[] {
   const hasStandby = plan.files.some(({ path }) => path === standbyProgram);
-  const controls = configurations.flatMap(({ node, facts }) =>
-    (facts?.controls ?? []).map((control) => ({ ...control, node })),
-  );
+  const controls = listControls(configurations);
   // The starts in a job that stops Keepalived belong to its warning, because they are removed or accepted with the job.
   const jobs = new Set(controls.flatMap(({ kind, file }) => (kind === 'job' ? file : [])));
   const alike = groupByKey(

@@ -25,6 +25,7 @@ import { addParametersFromFacts } from '../mapping/replication/collected-paramet
 import { reportChecksThatFailOnStandby } from '../mapping/script-services/outcomes/standby-checks.ts';
 import { warnOfWeakWeights } from '../mapping/services/weak-weights.ts';
 import { warnOfObstacles } from '../obstacles/obstacles.ts';
+import { listStepsForJobs } from '../obstacles/outside-controls.ts';
 import { getResourceLookupTables, isCommandParameter } from '../plan/contents.ts';
 import { listExistingKeepalivedProblems, mergeDuplicateKeepalivedProblems } from '../plan/failover-faults.ts';
 import { listInexactParts } from '../plan/inexact-translation.ts';
@@ -157,7 +158,7 @@ function addAcceptedRisks(
   return { plan: addWarningsToPlan(plan, risks, accepted), diagnostics: [...diagnostics, ...risks] };
 }
 
-/** Adds what MIGRATION.md needs beside the cluster: the existing problems, the warnings, and the words to mask. */
+/** Adds what MIGRATION.md needs beside the cluster: existing problems, warnings, tasks, and the words to mask. */
 function addFindingsToPlan(
   plan: Plan,
   messages: readonly Diagnostic[],
@@ -182,6 +183,7 @@ function addFindingsToPlan(
   return addWarningsToPlan(
     {
       ...plan,
+      manualSteps: [...plan.manualSteps, ...listStepsForJobs(configurations)],
       ...(faults.length > 0 && { faults }),
       ...(inexact.length > 0 && { inexact }),
       ...(maskedWords.length > 0 && { maskedWords }),

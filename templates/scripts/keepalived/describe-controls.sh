@@ -1,7 +1,7 @@
 # Prints a problem for each control of Keepalived whose kind is among the lost ones, unless its place is accepted.
 # Most other findings are warnings. The remedies are those of KP730 to KP732, and KP736. `\n` stands for a line break.
 node_describe_keepalived_controls() { # UNIT LOST-KIND... ACCEPTED-PLACE...
-  local kind subject place name check found word severity
+  local kind subject place name check found word severity mentions=''
   found=$(node_find_keepalived_controls "$1" < <(node_expand_keepalived_conf "$1" 2>/dev/null))
   while read -r kind subject place && [[ -n $kind ]]; do
     if [[ $kind != bound && $kind != requires ]]; then subject=SERVICE; fi
@@ -21,6 +21,11 @@ node_describe_keepalived_controls() { # UNIT LOST-KIND... ACCEPTED-PLACE...
         echo "warn $place stops Keepalived together with $subject. Only a requested stop or restart moves the VIPs" \
           "today, and that ends at the cutover. Add this check only if the VIPs need this service:$check"
         ;;
+      harmless-mentions) mentions+=", $place" ;;
+      harmless-unfinished)
+        echo "warn The search for jobs that control Keepalived did not finish. Repeat it when the node is less busy," \
+          "or read its crontabs and timers yourself."
+        ;;
       harmless-*) ;;
       restart | revives)
         echo "$severity $place restarts Keepalived after a script has stopped it, but nothing would end the standby of" \
@@ -38,4 +43,8 @@ node_describe_keepalived_controls() { # UNIT LOST-KIND... ACCEPTED-PLACE...
         ;;
     esac
   done <<<"$found"
+  if [[ -n $mentions ]]; then
+    echo "warn These jobs name Keepalived: ${mentions#, }. If a job asks for its role or whether it runs, the answer" \
+      "is wrong after the cutover. Test for the VIP instead: test -n \"\$(ip -o address show to VIP)\""
+  fi
 }

@@ -6,6 +6,8 @@
 #   revives  a job starts it                        restart  Restart=SUBJECT undoes the signal of a script
 #   boots    a job starts it only at boot           check, notify, inline  a command in keepalived.conf controls it
 #   requires  like bound, but only at a requested stop or restart of SUBJECT
+#   mentions  a job names Keepalived, and its file has no other finding
+# The line `unfinished` says that a part of the search has failed or timed out.
 node_find_keepalived_controls() { # UNIT
   local LC_ALL=C conf own checks files key value place unit
   conf=$(cat)
@@ -19,11 +21,11 @@ node_find_keepalived_controls() { # UNIT
   mapfile -t files < <(node_list_job_files "$1" && node_list_shell_loops "$1")
   {
     sed -nE 's/^(stop|term|kill) (check|notify|inline) /\2 - /p
-      s/^(start|yield) (check|notify|inline) /inline - /p' <<<"$own"
+      s/^(start|yield) (check|notify|inline) /inline - /p; /^unfinished$/p' <<<"$own"
     # Only with nopreempt does a restart leave the VIPs on another node.
     if [[ $conf == *nopreempt* ]]; then key=job; else key=revives; fi
     node_follow_commands /dev/null "${files[@]:-/dev/null}" | sed -nE "s/^(start|yield) boot/boots -/p
-      s/^(stop|term|kill) \S+/job -/p; s/^yield \S+/$key -/p; s/^start \S+/revives -/p"
+      s/^(stop|term|kill) \S+/job -/p; s/^yield \S+/$key -/p; s/^start \S+/revives -/p; /^(mentions|unfinished)/p"
     node_list_unit_files "$1" | xargs -d '\n' grep -sHnE '^\s*(Restart|BindsTo|PartOf|Requires)\s*=' | tr -d '\r' |
       sed -E 's/^([^:]*:[0-9]+):\s*(\w+)\s*=\s*/\2|\1|/' | tac | awk '
         !/^Restart/ || !seen++' | while IFS='|' read -r key place value; do
@@ -43,7 +45,9 @@ node_find_keepalived_controls() { # UNIT
         esac
       done
     done
-  } 2>/dev/null | LC_ALL=C sort -u || true
+  } 2>/dev/null | awk '{ file = $0; sub(/^[^ ]* [^ ]* /, "", file); sub(/:[0-9]+$/, "", file) }
+    $1 == "mentions" { mention[file] = $0; next } { reported[file]; print }
+    END { for (file in mention) if (!(file in reported)) print mention[file] }' | LC_ALL=C sort -u || true
 }
 
 node_list_job_files() { # UNIT

@@ -1,10 +1,10 @@
 # This part searches crontabs, units and scripts for commands that control Keepalived. It runs none of them.
 
-# Scans the files and the scripts that they call, up to five levels deep.
+# Scans the files and the scripts that they call, up to five levels deep. Prints `unfinished` if a scan fails.
 node_follow_commands() { # FILE...
   local LC_ALL=C found verb file start seen=$'\n'
   for _ in 1 2 3 4 5 6; do
-    found=$(node_scan_commands "$@") || true
+    found=$(node_scan_commands "$@") || found+=$'\nunfinished'
     grep -vE '^(call|source|parts) ' <<<"$found" || true
     set --
     while read -r verb _ file; do
@@ -25,6 +25,7 @@ node_follow_commands() { # FILE...
 
 # Prints "VERB CONTEXT FILE:LINE" for each command that controls Keepalived, and "call - PATH" for each possible script.
 # `term` and `kill` are signals. `yield` is a restart under a condition that is not about Keepalived itself.
+# `mentions` is the first line of a file that names Keepalived, also as [k]eepalived.
 # shellcheck disable=SC2016 # The $ signs are meant for awk.
 node_scan_commands() { # FILE... (- is the output of node_expand_keepalived_file)
   LC_ALL=C timeout 20 awk "$(node_print_awk_for_commands)"'
@@ -42,6 +43,7 @@ node_scan_commands() { # FILE... (- is the output of node_expand_keepalived_file
           line = " " substr(line, 1, 4000); gsub(/[\t\r]/, " ", line)
           if (ending) { if (line ~ "^ *" ending " *$") ending = ""; continue }
           if (line ~ /^ *[#;]/) continue
+          if (!reader && tolower(line) ~ /^[^#]*eepalived/ && !mentioned[file]++) print "mentions -", place
           while (!reader && file != "-" && has_open_message(line) && (getline more <file) > 0) {
             line = line " " more; number++
           }
