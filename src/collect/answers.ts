@@ -76,6 +76,7 @@ export function parseFactLines(lines: readonly string[]): {
     name,
     distribution: listValues('distribution')[0],
     isProxmox: lines.includes('proxmox') || undefined,
+    hasScriptAccount: lines.includes('script-account') || undefined,
     keepalived: {
       release: listValues('release')[0] as Release | undefined,
       configuration: listValues('configuration')[0] ?? '',

@@ -9,6 +9,7 @@ node_print_facts() {
   ip -o address show scope global | grep -vwE 'temporary|deprecated|dadfailed' |
     while read -r _ device _ address _; do echo "address $device $address"; done
   if [[ -d /etc/pve ]]; then echo proxmox; fi
+  if id -u keepalived_script &>/dev/null; then echo script-account; fi
   node_print_keepalived_facts
   node_print_configuration_agents
   node_discover_servers

@@ -17,6 +17,8 @@ export interface NodeFacts {
   /** ID and VERSION_ID of os-release(5), such as `debian 12`. */
   readonly distribution?: string | undefined;
   readonly isProxmox?: boolean | undefined;
+  /** True if the account keepalived_script exists. Absent in the facts up to kp2pcm 0.9.1. */
+  readonly hasScriptAccount?: boolean | undefined;
   readonly keepalived: {
     readonly release?: Release | undefined;
     /** The path of the main configuration file on the node. */
@@ -175,6 +177,7 @@ export function findInvalidFact(facts: unknown): string | undefined {
     name: expectText(/^[A-Za-z0-9][\w.-]{0,254}$/),
     distribution: allowAbsence(line),
     isProxmox: flag,
+    hasScriptAccount: flag,
     keepalived: expectKeys({
       release: allowAbsence(expectText(/^\d{1,3}\.\d{1,3}\.\d{1,3}$/)),
       configuration: line,

@@ -138,6 +138,7 @@ function readConfigurationOfOneNode(
     file,
     knownRelease,
     hasMessage(missingIncludes),
+    facts,
   );
   const diagnostics = [ast, interpretation].flatMap((stage) => limitWarningsAndNotes(stage.diagnostics));
   return { name, path, text, unread, diagnostics, ...analyseScripts(value, node, files, facts) };

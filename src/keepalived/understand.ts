@@ -18,6 +18,7 @@ import { readLvsConfiguration } from './lvs/lvs-configuration.ts';
 import { findCommonMistakes } from './mistakes/index.ts';
 import { findUntrackedScripts } from './mistakes/scripts.ts';
 import type { NodeConfiguration, SyncGroup, VrrpInstance } from './node-configuration.ts';
+import type { NodeFacts } from './node-facts.ts';
 import { StaticReader } from './routing/static-entries.ts';
 import { maskSecrets } from './secrets.ts';
 import { Definitions } from './tracking/tracked-objects.ts';
@@ -37,6 +38,7 @@ export function interpretKeepalivedConf(
   file: string,
   requestedRelease?: Release,
   lacksFiles = false,
+  facts?: NodeFacts,
 ): Reported<NodeConfiguration> {
   const release = requestedRelease ?? defaultRelease;
   const words = splitQuotesLikeOldKeepalived(ast, release);
@@ -97,7 +99,7 @@ export function interpretKeepalivedConf(
     bound.diagnostics,
     dropWarningsAboutUntrackedScripts(log.diagnostics, value),
   ];
-  const mistakes = [reportLookalikeInterfaceNames(bound.value), findCommonMistakes(ast, value)];
+  const mistakes = [reportLookalikeInterfaceNames(bound.value), findCommonMistakes(ast, { ...value, facts })];
   const diagnostics = [...parseMessages, fatal, ...mistakes].flat();
   return { value, diagnostics: removeFollowUpMessages(diagnostics, maskedAst) };
 }

@@ -113,6 +113,7 @@ export function warnIfScriptsNeedDefaultAccount(
   configuration: NodeConfiguration,
   untrackedScripts: ReadonlySet<BoundDirective>,
 ): Diagnostic | [] {
+  if (configuration.facts?.hasScriptAccount) return [];
   const { scriptUser } = configuration.globals;
   if (scriptUser?.from?.directive.words[0].value !== 'enable_script_security') return [];
   const { user: account } = scriptUser.value;

@@ -60,13 +60,19 @@ function warnIfManyVipsMoveSlowly(
   ];
 }
 
-function warnThatIpv6VipsStartSlowly({ groups, options }: RuleContext): Diagnostic[] {
+/** Debian 12, Ubuntu 24.04, RHEL 10 and their successors have resource-agents 4.12 or later. */
+const systemsWithNodad =
+  /^(?:(?:debian|raspbian) 1[2-9]|ubuntu (?:2[4-9]|3\d)|(?:rhel|centos|rocky|almalinux|ol) 1\d)\b/;
+
+function warnThatIpv6VipsStartSlowly({ cluster, groups, options }: RuleContext): Diagnostic[] {
   const first = groups
     .flatMap(({ addresses }) => addresses.map(({ address }) => address.first))
     .find(({ address }) => address.family === 'ipv6');
   // Do not warn about slow IPv6 VIPs if the nodes have pcs 0.12. Distributions that ship pcs 0.12 also ship a recent
   // IPaddr2, which starts an IPv6 VIP quickly because it skips duplicate address detection.
   if (!first || options.pcs === '0.12') return [];
+  if (cluster.configurations.every(({ facts }) => systemsWithNodad.test(facts?.distribution ?? '')))
+    return [];
   return [
     report(profileFindings.slowIpv6, {
       summary: `with resource-agents older than 4.12, each IPv6 VIP adds up to ${formatSeconds(ipv6StartMs)} to every move`,
