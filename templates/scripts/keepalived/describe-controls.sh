@@ -1,7 +1,7 @@
 # Prints a problem for each control of Keepalived whose kind is among the lost ones, unless its place is accepted.
 # Most other findings are warnings. The remedies are those of KP730 to KP732, and KP736. `\n` stands for a line break.
 node_describe_keepalived_controls() { # UNIT LOST-KIND... ACCEPTED-PLACE...
-  local kind subject place name check found word severity mentions=''
+  local kind subject place name check found severity mentions=''
   found=$(node_find_keepalived_controls "$1" < <(node_expand_keepalived_conf "$1" 2>/dev/null))
   while read -r kind subject place && [[ -n $kind ]]; do
     if [[ $kind != bound && $kind != requires ]]; then subject=SERVICE; fi
@@ -9,10 +9,7 @@ node_describe_keepalived_controls() { # UNIT LOST-KIND... ACCEPTED-PLACE...
     check="\n   vrrp_script $name {\n     script \"/usr/bin/systemctl is-active --quiet $subject\"\n   }"
     check+="\n   track_script { # in each vrrp_instance\n     $name\n   }"
     if [[ " ${*:2} " != *" $kind "* ]]; then kind=harmless-$kind; fi
-    severity=problem
-    for word in "${@:2}"; do
-      if [[ $word == "$place" || $word == "$place=$subject" ]]; then severity=warn; fi
-    done
+    if [[ " $* " == *" $place "* || " $* " == *" $place=$subject "* ]]; then severity=warn; else severity=problem; fi
     case $kind in
       harmless-revives | harmless-boots)
         echo "warn $place starts Keepalived, which must stay stopped. Remove that command at the cutover."
@@ -23,8 +20,7 @@ node_describe_keepalived_controls() { # UNIT LOST-KIND... ACCEPTED-PLACE...
         ;;
       harmless-mentions) mentions+=", $place" ;;
       harmless-unfinished)
-        echo "warn The search for jobs that control Keepalived did not finish. Repeat it when the node is less busy," \
-          "or read its crontabs and timers yourself."
+        echo "warn The search for jobs that control Keepalived did not finish. Repeat it, or read the jobs yourself."
         ;;
       harmless-*) ;;
       restart | revives)

@@ -5,8 +5,7 @@
 #   job      a job stops Keepalived                 bound    its unit stops with the unit SUBJECT, which no check names
 #   revives  a job starts it                        restart  Restart=SUBJECT undoes the signal of a script
 #   boots    a job starts it only at boot           check, notify, inline  a command in keepalived.conf controls it
-#   requires  like bound, but only at a requested stop or restart of SUBJECT
-#   mentions  a job names Keepalived, and its file has no other finding
+#   requires like bound, but not at a crash         mentions a job names it, and that file has no other finding
 # The line `unfinished` says that a part of the search has failed or timed out.
 node_find_keepalived_controls() { # UNIT
   local LC_ALL=C conf own checks files key value place unit

@@ -13,5 +13,5 @@ report_keepalived_controls() {
   done <<<"$node_output"
   if ((problems == before)); then return 0; fi
   say "Try that with Keepalived, run kp2pcm collect, and translate again."
-  say "To continue as it is, accept the warnings of that translation in kp2pcm.yaml, or add --accept-differences."
+  say "To continue as it is, accept KP730 or KP731 of that translation in kp2pcm.yaml, or add --accept-differences."
 }
