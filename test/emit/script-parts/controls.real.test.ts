@@ -2,59 +2,19 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { parseFactLines } from '../../../src/collect/answers.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
-import { getScriptPart } from '../../../templates/scripts/index.ts';
 import { useTemporaryDirectory } from '../../cli/cli-run.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { readAdvisedCheck } from '../../obstacles/advised-check.ts';
-import {
-  buildNodeFiles,
-  configuration,
-  judgeNodes,
-  type Setup,
-  trackScript,
-} from '../../obstacles/judged-nodes.ts';
+import { configuration, judgeNodes, type Setup, trackScript } from '../../obstacles/judged-nodes.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
-
-type Files = Readonly<Record<string, string>>;
+import { type Files, runOnNodeWithJobs, search } from './node-with-jobs.ts';
 
 const workplace = useTemporaryDirectory();
-const parts = [
-  'keepalived-options',
-  'keepalived-settings',
-  'scan-commands',
-  'find-controls',
-  'describe-controls',
-];
-const search =
-  'node_expand_keepalived_conf keepalived.service 2>/dev/null | node_find_keepalived_controls keepalived.service';
-let nodeCount = 0;
 
-/** Runs code in namespaces whose /etc, /opt and /var/spool have only these files. systemctl reads the units there. */
-function runOnNode(setup: Setup, files: Files, code = search, awk = 'awk'): string[] {
-  const root = `node${nodeCount++}`;
-  const own = Object.entries(buildNodeFiles(setup)).flatMap(([path, text]) =>
-    path.startsWith('lb1/') ? [[path.slice(3), text]] : [],
-  );
-  workplace.write(
-    Object.fromEntries([...own, ...Object.entries(files)].map(([path, text]) => [root + path, `${text}\n`])),
-  );
-  const input = `set -euo pipefail
-    mkdir -p etc/alternatives opt var/spool run; chmod -R +x .
-    ln -s "$(realpath "$(type -P ${awk})")" etc/alternatives/awk
-    for directory in etc opt var/spool run; do mount --bind $directory /$directory; done
-    ${parts.map(getScriptPart).join('\n')}
-    systemctl() { if [[ $1 != show ]]; then command systemctl --root=/ "$@"; fi; }
-    ${code}`;
-  const { status, stdout, stderr } = spawnSync('unshare', ['-mnpf', '--mount-proc', 'bash', '--norc'], {
-    input,
-    cwd: workplace.path(root),
-    encoding: 'utf8',
-    env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
-  });
-  expect([status, stderr]).toEqual([0, '']);
-  return stdout.split('\n').slice(0, -1);
-}
+/** Leaves out the jobs that only name Keepalived, which job-findings.real.test.ts covers. */
+const runOnNode = (setup: Setup, files: Files, code?: string, awk?: string): string[] =>
+  runOnNodeWithJobs(workplace, setup, files, code, awk).filter((line) => !line.startsWith('mentions '));
 
 function collectAndTranslate(setup: Setup, files: Files) {
   const { controls } = parseFactLines(runOnNode(setup, files).map((line) => `control ${line}`)).facts;
@@ -146,11 +106,11 @@ describe.skipIf(!requireRoot('namespaces') || !['unshare', 'systemctl'].every(re
     });
 
     it.each([
-      ['weight 2', '', 1],
-      ['', 'weight 2', 1],
-      ['weight 2', 'weight 0', 0],
+      ['weight 2', 'c', 0],
+      ['', 'c weight 2', 0],
+      ['', 'other', 1],
     ])('with BindsTo= and a check with %j, tracked with %j, has %i findings', (own, tracked, count) => {
-      const text = `vrrp_script c {\nscript "pidof nginx"\n${own}\n}\ntrack_script {\nc ${tracked}\n}`;
+      const text = `vrrp_script c {\nscript "pidof nginx"\n${own}\n}\ntrack_script {\n${tracked}\n}`;
       expect(runOnNode({}, { [configuration]: text, [dropIn]: 'BindsTo=nginx.service' })).toHaveLength(count);
     });
 
@@ -175,7 +135,9 @@ describe.skipIf(!requireRoot('namespaces') || !['unshare', 'systemctl'].every(re
         [dropIn]:
           'Requires=network-online.target NetworkManager.service\nRestart=always\nExecStop=/bin/pkill keepalived',
       };
-      expect(runOnNode({ ...trackScript('/opt/run.sh'), script: stop }, files)).toEqual([]);
+      expect(runOnNodeWithJobs(workplace, { ...trackScript('/opt/run.sh'), script: stop }, files)).toEqual(
+        [],
+      );
     });
 
     it.each([
