@@ -37,8 +37,12 @@ export class ConnectionError extends Error {
 const noPassword = 'sudo needs a password, and none was entered';
 const noPrograms = 'the shell that sudo starts may not run programs';
 
-/** The node gets no terminal, no agent and no X11, whatever ~/.ssh/config says. ssh may still ask for a password. */
-const defaultSsh = 'ssh -T -a -x -C -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3';
+/**
+ * The node gets no terminal, no agent and no X11, whatever ~/.ssh/config says. ssh may still ask for a password.
+ * The log level keeps the banner of sshd out of error messages.
+ */
+const defaultSsh =
+  'ssh -T -a -x -C -o LogLevel=ERROR -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3';
 
 /** This leaves time to type a password, and ends the wait for a file on a dead NFS mount. */
 const answerTimeoutS = 120;

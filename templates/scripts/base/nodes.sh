@@ -53,8 +53,16 @@ exec_on_node_with_stdin() { # INPUT-FILE NODE COMMAND...
     print_bash_script_to_run_on_node '{' "$@" | bash --norc -s
   else
     { echo '((EUID == 0)) || exec sudo -n bash --norc -s' && print_bash_script_to_run_on_node '{ echo; echo begin' "$@"; } |
-      $KP_SSH "$2" bash --norc -s | sed -u '0,/^begin$/d'
+      start_shell_on_node "$2" | sed -u '0,/^begin$/d'
   fi
+}
+
+# With LogLevel=ERROR, ssh reports why it cannot log in, but not that an open connection has timed out.
+start_shell_on_node() { # NODE
+  local status=0
+  $KP_SSH "$1" bash --norc -s || status=$?
+  if [[ $status == 255 && $KP_SSH == *LogLevel=ERROR* ]]; then echo "The ssh connection to $1 has failed." >&2; fi
+  return "$status"
 }
 
 # Prints the bash program to pipe to a node. It is wrapped in braces, so that nothing runs if it arrives incomplete.

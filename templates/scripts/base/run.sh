@@ -10,7 +10,8 @@ LOCK_FILE=${KP_LOCK_FILE:-/run/kp2pcm.lock}
 
 # `$KP_SSH NODE bash --norc -s` must start a shell on the node without a prompt, as root or as a user with sudo. A dead
 # connection is dropped after 15 s. Connection sharing is off, because a shared connection has other timeouts.
-ssh_options='-o BatchMode=yes -o ControlPath=none'
+# The log level hides the banner of sshd, which each command would print.
+ssh_options='-o BatchMode=yes -o ControlPath=none -o LogLevel=ERROR'
 ssh_options+=' -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3'
 KP_SSH=${KP_SSH:-ssh $ssh_options}
 
