@@ -96,12 +96,13 @@ function listHostChecks({ nodes, cluster: { quorumDevice } }: Plan): NodeCheck[]
     call: ['node_check_host', ...names],
     failure: 'a node cannot join a cluster. See above.',
   };
-  if (!quorumDevice) return [host];
+  const account: NodeCheck = { ...host, call: ['node_report_expired_account'] };
+  if (!quorumDevice) return [host, account];
   const device: NodeCheck = {
     call: ['node_check_quorum_device_host', quorumDevice.host, 'problem', '2224:pcsd', '5403:corosync-qnetd'],
     failure: 'a node cannot use the quorum device. See above.',
   };
-  return [host, device];
+  return [host, account, device];
 }
 
 /** A node whose keepalived.conf was not translated runs the scripts of the others. */

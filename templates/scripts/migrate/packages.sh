@@ -30,6 +30,8 @@ install_packages() {
     die "The packages are installed, but ${lacks//$'\n'/, }. Install that manually, and run the script again."
   fi
   check_releases hide
+  query_nodes "${cluster[missing]}" node_report_expired_account
+  print_messages_from_nodes
   exit_if_problems_found "The packages are installed, and nothing else has been changed."
 }
 

@@ -24,6 +24,7 @@ node_run_preflight_checks() { # VARIABLES
     echo "problem the unit $KEEPALIVED_UNIT does not exist."
   node_report_unit_overrides "$KEEPALIVED_UNIT"
   node_check_host "${names[@]}"
+  if [[ " $joining" == *" $this_node "* ]]; then node_report_expired_account; fi
   for name in $links; do
     if [[ $(ip -d addr show to "${name#addr=}") =~ \ master\ ([^ ]+).*\ vrf_slave\  ]]; then
       echo "warn ${name#addr=} is in the VRF ${BASH_REMATCH[1]}. Corosync has no setting for VRFs, so nodes that can" \
@@ -45,6 +46,14 @@ node_check_host() { # NAME-THAT-COROSYNC-NEEDS...
       127.* | ::1*) echo "problem $name resolves to a loopback address, which Corosync cannot use. Fix /etc/hosts." ;;
     esac
   done
+}
+
+# Debian's package of Pacemaker 3.0.3 creates hacluster as an expired account. pcs then reports a wrong password.
+node_report_expired_account() {
+  local expiry_day
+  expiry_day=$(getent shadow hacluster | cut -d : -f 8) || true
+  if [[ -z $expiry_day ]] || ((expiry_day * 86400 > $(printf '%(%s)T' -1))); then return 0; fi
+  echo "problem the account hacluster has expired, so pcs cannot log in. Run there: chage -E -1 hacluster"
 }
 
 # Warns of local settings in Keepalived's systemd unit that do not apply under Pacemaker. Secret values are not shown.
@@ -99,7 +108,7 @@ node_print_why_host_cannot_be_migrated() { # KEEPALIVED-UNIT " NODES-WITH-AN-EXI
 }
 
 check_nodes() {
-  local node links='' names=() checks_to_try=() stop_severity=problem
+  local node links='' names=() checks_to_try=() stop_severity=problem joining=${cluster[missing]}
   local lacking='problem missing: &. Add --install, or install the packages (on RHEL from HighAvailability).'
   if [[ ${option[install]:-} == yes ]]; then lacking='say the prepare step installs what is missing: &'; fi
   if [[ -z $this_node ]]; then
@@ -118,7 +127,7 @@ check_nodes() {
   if [[ ${option["accept-differences"]:-} == yes || -n ${plan[followed]} ]]; then stop_severity=warn; fi
   if ((${#needed_files[@]} > 0)); then collect_checks_to_try; fi
   query_nodes "${reachable_nodes[*]}" node_run_preflight_checks \
-    "$(declare -p nodes requirements needed_files checks_to_try handled_stops stop_severity READ_AS KEEPALIVED_UNIT names lacking links)"
+    "$(declare -p nodes requirements needed_files checks_to_try handled_stops stop_severity READ_AS KEEPALIVED_UNIT names lacking links joining)"
   print_messages_from_nodes
   check_releases say
 }

@@ -152,7 +152,8 @@ check_device_login() { # SEVERITY-OF-A-MISSING-PASSWORD
     printf '%s\n' "$device_password" | try_device_password "$device_host" || status=$?
     case $status in
       0) say "The quorum device $device_host answers, and accepts the password of hacluster." ;;
-      3) problem "The quorum device $device_host refuses the password of hacluster. Set it there: passwd hacluster" ;;
+      3) problem "The quorum device $device_host refuses the password of hacluster. Set it there: passwd hacluster." \
+        "If the account has expired, run there: chage -E -1 hacluster" ;;
       *) warn "The login to the quorum device $device_host could not be tested. The cluster step will try it." ;;
     esac
   fi
