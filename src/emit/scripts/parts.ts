@@ -153,6 +153,8 @@ const parts: readonly ScriptPart[] = [
   { name: 'install-files', in: ['migrate.sh'] },
   { name: 'preflight', in: ['migrate.sh'] },
   { name: 'cluster', in: ['migrate.sh'] },
+  { name: 'corosync-network', in: ['migrate.sh'], when: hasAssumedSettings },
+  { name: 'network-preflight', in: ['migrate.sh'], when: hasAssumedSettings },
   { name: 'ports', in: ['migrate.sh'] },
   { name: 'firewall-commands', in: ['migrate.sh'] },
   { name: 'configure', in: ['migrate.sh'] },

@@ -18,7 +18,8 @@ usage: bash migrate.sh [OPTION]...
   --accept-moves          continue even if Pacemaker will move VIPs to nodes with higher scores after the cutover
   --accept-new-mac        continue even if VIPs leave the interface that Keepalived created (use_vmac, use_ipvlan)
   --accept-drops          continue even if VIPs that answer now will stop answering (no_accept, vrrp_strict)
-  --accept-differences    continue even if keepalived.conf or a script on a node differs from what the plan assumes
+  --accept-differences    continue even if keepalived.conf or a script on a node differs from what the plan assumes,
+                          or if the node names put Corosync on another network than VRRP
   --rollback FILE         copy FILE to the nodes as their rollback.sh; it must belong to the same plan
   --no-rollback           do not write rollback.sh beside this script, and allow the cutover without one
   --help                  show this help

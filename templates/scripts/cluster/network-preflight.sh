@@ -1,0 +1,46 @@
+# The node names often belong to a management network, whose failure did not affect Keepalived. This part keeps Corosync
+# from depending on such a network without the user's knowledge.
+add_hook preflight check_corosync_network
+
+check_corosync_network() {
+  local addresses comparison text planned_links=${links_of[${nodes[0]}]:-}
+  if ((${#reachable_nodes[@]} < ${#nodes[@]})); then return 0; fi
+  addresses=$(list_corosync_addresses | xargs)
+  query_nodes "${nodes[*]}" ip -o addr show
+  comparison=$(compare_corosync_with_vrrp "$node_output" "$addresses" "${vip_keys[*]%\%*}")
+  if text=$(describe_leased_addresses "$comparison"); then warn "$text"; fi
+  # The addresses of a plan are those of VRRP, or the user's choice. But an existing cluster may not have them.
+  if [[ -n $planned_links && " $addresses " == *" ${planned_links//addr=/}"* ]]; then return 0; fi
+  text=$(describe_other_network "$comparison") || return 0
+  if [[ -n ${cluster[inside]} ]]; then
+    warn "$text$(print_advice_on_adding_link "$comparison")"
+  elif [[ ${option["accept-differences"]:-} == yes ]]; then
+    warn "${text%%$'\n'*}"
+  else
+    text+=$(echo && print_addresses_for_yaml "$comparison" "${names_as_written:-${nodes[*]}}")
+    problem "$text"$'\n'"To use the network of the node names anyway, add --accept-differences."
+  fi
+}
+
+# Prints the addresses that Corosync has, and those that the cluster step will give it.
+list_corosync_addresses() {
+  local node word link_hosts=''
+  if [[ -n ${cluster[inside]} ]]; then link_hosts=$(on_node "${cluster[inside]%% *}" node_list_link_addresses); fi
+  for node in ${cluster[missing]}; do link_hosts+=" ${links_of[$node]:-$node}"; done
+  for word in ${link_hosts//addr=/}; do
+    if [[ $word != *:* && $word == *[!0-9.]* ]]; then look_up_node_ip_address "$word"; else echo "$word"; fi
+  done
+}
+
+node_list_link_addresses() { awk '$1 ~ /^ring[0-7]_addr:$/ { print $2 }' /etc/corosync/corosync.conf; }
+
+# The new link gets the traffic, because the timeout of a cluster's only link is longer than the token. Corosync would
+# leave that link too late. The timers are those of a plan with several links.
+print_advice_on_adding_link() { # COMPARISON
+  local addresses
+  addresses=$(awk '$1 == "link" { printf " %s=%s", $2, $3 }' <<<"$1")
+  if [[ -z $addresses ]]; then return 0; fi
+  echo " To add a link on the network of VRRP, open the UDP ports 5405 to 5412 there, and run this on one node:"
+  echo "   pcs cluster link add$addresses options link_priority=2 ping_interval=200" \
+    "ping_timeout=$((TOKEN > 800 ? TOKEN / 2 : 400)) pong_count=1"
+}

@@ -1,0 +1,84 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import type { Plan } from '../../../src/plan/plan.ts';
+import { planNodes, translateSingleFile } from '../../memory-tree.ts';
+import { renderVrrpPair } from '../../vrrp-instance.ts';
+import { PlainWorld } from '../plain/plain-world.ts';
+import { StubCorosyncCluster } from '../worlds/corosync-world.ts';
+import type { StubWorld } from '../worlds/stub-world.ts';
+
+const texts = renderVrrpPair({ addresses: ['192.0.2.50/24'] });
+const { plan } = planNodes(texts);
+const printedYaml = '\nnodes:\n  lb1: { addresses: ["192.0.2.1"] }\n  lb2: { addresses: ["192.0.2.2"] }\n';
+
+/** VRRP uses eth0, and the node names belong to eth1. */
+function addManagementNetwork<World extends StubWorld>(world: World): World {
+  onTestFinished(() => world.remove());
+  const own = [1, 2].map((at) => `lb${at} 192.0.2.${at} eth0 24\nlb${at} 198.51.100.${at} eth1 24\n`);
+  world.writeFile('addresses', `${own.join('')}lb1 192.0.2.50 eth0 24\n`);
+  world.writeFile('hosts', '198.51.100.1 lb1\n198.51.100.2 lb2\n');
+  return world;
+}
+
+const createNodes = (planned = plan) => addManagementNetwork(new StubCorosyncCluster(planned));
+
+const planAddressesIn = (network: string): Plan => ({
+  ...plan,
+  nodes: plan.nodes.map((node, index) => ({ ...node, addresses: [`${network}.${index + 1}`] })),
+});
+
+const runPreflight = (world: StubWorld, ...options: readonly string[]) =>
+  world.runScript('migrate.sh', ['--step', 'preflight', '--no-rollback', ...options], { STUB_NODE: 'lb1' });
+
+const exitWith = (status: number, text: string) => ({ status, output: expect.stringContaining(text) });
+const silentSuccess = { status: 0, output: expect.not.stringContaining('than VRRP') };
+
+describe('if the node names belong to another network than VRRP', () => {
+  it('a first migration stops and prints the addresses, unless it has --accept-differences', () => {
+    const world = createNodes();
+    expect(runPreflight(world)).toMatchObject(exitWith(1, printedYaml));
+    expect(runPreflight(world, '--accept-differences')).toMatchObject(exitWith(0, 'than VRRP'));
+  });
+
+  it('a plan from one file prints the node names that kp2pcm.yaml needs', () => {
+    const world = createNodes(translateSingleFile(texts.lb1).plan);
+    const yaml = printedYaml.replaceAll('lb', 'node');
+    expect(runPreflight(world, '--peer', 'lb2')).toMatchObject(exitWith(1, yaml));
+  });
+
+  it('the addresses that the user has chosen cause no message', () => {
+    expect(runPreflight(createNodes(planAddressesIn('198.51.100')))).toMatchObject(silentSuccess);
+  });
+
+  it('an existing cluster gets a warning until it has the link, even if the plan has its addresses', () => {
+    const world = createNodes(planAddressesIn('192.0.2'));
+    world.writeCorosyncFiles({ name: 'web' });
+    const command = 'pcs cluster link add lb1=192.0.2.1 lb2=192.0.2.2 options link_priority=2 ';
+    expect(runPreflight(world)).toMatchObject(exitWith(0, command));
+    const file = 'corosync/lb1/corosync.conf';
+    world.writeFile(file, world.readFile(file)?.replace(/name: lb(\d)/g, '$&\nring1_addr: 192.0.2.$1') ?? '');
+    expect(runPreflight(world)).toMatchObject(silentSuccess);
+  });
+
+  it('the plain migrate.sh continues only after the answer "accept"', () => {
+    const world = addManagementNetwork(PlainWorld.create(texts));
+    expect(world.run('migrate.sh')).toMatchObject(exitWith(1, printedYaml));
+    expect(world.listChanges()).toEqual([]);
+    const { output } = world.runScript('migrate.sh', [], { TYPED: 'accept\nsecret\nno' });
+    expect(output).toContain('Type yes to continue');
+  });
+});
+
+it('preflight names an expired account hacluster, but only on a node that must still join the cluster', () => {
+  const world = createNodes(planAddressesIn('192.0.2'));
+  world.writeFile(
+    'hook',
+    `case "$STUB_NODE $name $*" in
+      'lb1 getent shadow hacluster') stub_status=0 && echo 'hacluster:!*:20000:::::99999:' ;;
+      'lb2 getent shadow hacluster') stub_status=0 && echo 'hacluster:!*:20000:::::1:' ;;
+    esac`,
+  );
+  const { status, output } = runPreflight(world);
+  expect([status, output.match(/lb\d(?=: .* chage -E -1 hacluster$)/gm)]).toEqual([1, ['lb2']]);
+  world.writeCorosyncFiles({ name: 'web' });
+  expect(runPreflight(world).status).toBe(0);
+});
