@@ -79,6 +79,8 @@ it('preflight names an expired account hacluster, but only on a node that must s
   );
   const { status, output } = runPreflight(world);
   expect([status, output.match(/lb\d(?=: .* chage -E -1 hacluster$)/gm)]).toEqual([1, ['lb2']]);
+  const installed = world.runScript('migrate.sh', ['--step', 'prepare', '--install', '--no-rollback']);
+  expect(installed).toMatchObject(exitWith(1, 'lb2: the account hacluster has expired'));
   world.writeCorosyncFiles({ name: 'web' });
   expect(runPreflight(world).status).toBe(0);
 });
