@@ -63,9 +63,14 @@ run_check_and_save_result() { # [resend, to send even an unchanged result to Pac
   is_descriptor_of_file 9 "$state_file.lock" || return 0
   send_result_to_pacemaker
   resend_attribute_if_lost
-  if is_descriptor_of_file 9 "$state_file.lock"; then
-    echo "$value $memory $streak $deadline $reported $attrd $verified_at" >"$state_file.result"
-  fi
+  save_check_result
+}
+
+# A line of fixed length overwrites the old one, so that a kill cannot leave an empty file. A rename would break the
+# hard links to the file.
+save_check_result() {
+  is_descriptor_of_file 9 "$state_file.lock" || return 0
+  printf '%-99s\n' "$value $memory $streak $deadline $reported $attrd $verified_at" 1<>"$state_file.result"
 }
 
 # True unless pacemaker-attrd has restarted since it received the check's result. A restart loses node attributes.
@@ -80,6 +85,9 @@ send_result_to_pacemaker() {
   if [ "$value" = - ]; then return; fi
   if ! read -r shared_value <"$value_file" || [ "$shared_value" != "$value" ]; then echo "$value" >"$value_file"; fi
   if [ "$value" = "$reported" ]; then return; fi
+  # If this process is killed, the next run cannot know which value Pacemaker has.
+  reported=-
+  save_check_result
   attrd=$(pidof -s pacemaker-attrd) || attrd=-
   if set_node_attribute "$value"; then reported=$value; fi
   read_uptime_in_hundredths

@@ -78,6 +78,7 @@ run_track_command_check() {
 # the node ranks below all others. So no VIP returns to it after the standby, until the script has passed.
 withdraw_check_result() {
   value=- memory=- streak=0 reported=-
+  save_check_result
   rm -f "$value_file"
   delete_node_attribute
 }

@@ -34,7 +34,8 @@ cache_parameters_of_server() {
       print_parameter_of_server socket_name redis.sock
       print_parameter_of_server config "$(ls /etc/redis.conf 2>/dev/null || echo /etc/redis/redis.conf)"
       ;;
-  esac >"$state_file.parameters"
+  esac >"$state_file.parameters.$$"
+  mv -f "$state_file.parameters.$$" "$state_file.parameters"
 }
 
 # Sets `role` to primary, replica, refusing or unknown. A refusing server works, but turns the guard away. A primary

@@ -36,17 +36,24 @@ no_failover='a failover to it would fail'
 
 read_state() { cat "$state_file.$1" 2>/dev/null; } # NAME
 
+# A killed monitor must not leave an empty file. If /run is full, only the old file has room.
+write_state() { # NAME TEXT
+  if echo "$2" >"$state_file.new"; then mv -f "$state_file.new" "$state_file.$1"; else echo "$2" >"$state_file.$1"; fi
+}
+
 # Unlike the wall clock, the time since boot does not jump.
 read_clock() { IFS=. read -r now _ </proc/uptime; }
 
 # Writes the cause of a fault into the log, and into the private attribute RESOURCE-trouble, where check.sh and
 # ocf:kp2pcm:replica-guard read it. The scheduler does not see that attribute. Without a text, the fault has ended.
 report_trouble() { # [TEXT]
+  # In this order, a kill cannot leave an attribute that the file does not know of.
+  if [ "$(read_state trouble)" != "${1:-}" ]; then
+    if [ -z "${1:-}" ]; then attrd_updater --private --name "$id-trouble" --delete; fi
+    write_state trouble "${1:-}"
+    logger -t kp2pcm -- "the server of $id ${1:-works again}"
+  fi
   if [ -n "${1:-}" ]; then attrd_updater --private --name "$id-trouble" --update "$1"; fi
-  if [ "$(read_state trouble)" = "${1:-}" ]; then return 0; fi
-  if [ -z "${1:-}" ]; then attrd_updater --private --name "$id-trouble" --delete; fi
-  echo "${1:-}" >"$state_file.trouble"
-  logger -t kp2pcm -- "the server of $id ${1:-works again}"
   return 0
 }
 
@@ -76,7 +83,7 @@ give_up() { # WHAT-THE-SERVER-DOES
 
 # Remembers the role for the times when the server cannot be asked.
 record_role() { # EXIT-CODE-OF-THE-MONITOR
-  echo "$1" >"$state_file.role"
+  write_state role "$1"
   rm -f "$state_file.progress" "$state_file.waited" "$state_file.failed"
 }
 

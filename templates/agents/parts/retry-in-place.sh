@@ -74,11 +74,15 @@ mark_node() ( # CAUSE
   if [ ! -f "$retry_folder/$mark_name/$member" ]; then logger -t kp2pcm -- "$member cannot start on this node: $1"; fi
   printf '%s\n' "$1" >"$retry_folder/$mark_name/$member"
   attrd_updater -n "$mark_name" -U "$mark_value" -d 0 >/dev/null
+  watch_mark_in_background
+)
+
+watch_mark_in_background() {
   (
     exec 7>"$retry_folder/$member.lock"
     flock -n 7 && unmark_node_when_cause_is_gone
   ) </dev/null >/dev/null 2>&1 &
-)
+}
 
 # Sets `mark` to the path of the mark. Fails if this resource has not marked the node.
 find_mark() {
@@ -92,9 +96,11 @@ unmark_node() (
   [ -d "$retry_folder" ] && find_mark || exit 0
   exec 7>"$retry_folder/lock"
   flock -w 5 7
-  rm -f "$mark"
   marks=${mark%/*}
-  if rmdir "$marks" 2>/dev/null; then attrd_updater -n "${marks##*/}" -D -d 0 >/dev/null; fi
+  # The mark goes last, so that the next monitor repeats the work of a killed one.
+  if [ "$(ls "$marks" 2>/dev/null)" = "$member" ]; then attrd_updater -n "${marks##*/}" -D -d 0 >/dev/null; fi
+  rm -f "$mark"
+  rmdir "$marks" 2>/dev/null || :
 )
 
 unknown_cause="see the log of Pacemaker"
@@ -183,6 +189,8 @@ run_with_retries() { # ACTION
     start | migrate_from) start_or_tolerate_failure "$1" ;;
     stop)
       if [ -f "$failing_file" ]; then rm -f "$failing_file"; fi
+      # Pacemaker may have killed the monitor that set the mark, together with its background process.
+      if [ -d "$retry_folder" ] && find_mark; then watch_mark_in_background; fi
       run_agent stop
       ;;
     monitor)
