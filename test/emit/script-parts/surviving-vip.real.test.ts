@@ -36,6 +36,7 @@ sleep() {
   ((++looks <= 3)) || exit 0
   eval "\${at[looks]}"; write_cib
   for entry in 10.0.0.50 2001:db8::50; do ip -n client neigh replace $entry dev eth0 lladdr 02:00:00:00:00:02 nud stale; done
+  return "\${sleep_status:-0}"
 }`;
 
 const canRun =
@@ -44,6 +45,7 @@ const canRun =
 describe.runIf(canRun)('the node that keeps a VIP', () => {
   it.concurrent.each([
     ['announces it once, although a lost node had it too', '', [2, 0, 0]],
+    ['announces it although its sleep is killed', 'sleep_status=143', [2, 0, 0]],
     ['announces it after each new stop', `at[3]='lb2="online stop 0 4"'`, [2, 0, 2]],
     ['announces it after a reboot of the peer', `at[2]='lb2="online monitor 7 4"'`, [2, 2, 0]],
     ['announces it if only a probe has found it', 'lb1="online monitor 0 1"', [2, 0, 0]],
