@@ -78,10 +78,10 @@ report_checks_that_ask_systemd() {
 
 # systemd answers no query during a daemon-reload, or while it lists the unit files for pcs.
 node_report_check_that_asks_systemd() { # RESOURCE COMMAND TIMEOUT FALL
-  local file query='(systemctl [^;&|]*(is-[a-z]+|status|show)|(service +|init\.d/)\S+ +status)'
+  local file pattern='(systemctl [^;&|]*(is-[a-z]+|status|show)|(service +|init\.d/)\S+ +status)'
   if awk "BEGIN { exit ${3:-10} * ${4:-1} < 10 }"; then return 0; fi
   for file in '' $(grep -oE '/[[:alnum:]_./-]+' <<<"${2//.kp2pcm/}" || true); do
-    grep -qIE "^[^#]*\b$query\b" <(if [[ -f $file && -s $file ]]; then head -c 65536 "$file"; else echo "$2"; fi) || continue
+    grep -qIE "^[^#]*\b$pattern\b" <(if [[ -f $file && -s $file ]]; then head -c 65536 "$file"; else echo "$2"; fi) || continue
     echo "warn the check $1 asks systemd, which migrate.sh keeps busy. On a loaded node, it can exceed its timeout of $3 s" \
       "and cause a failover. To prevent that, give its vrrp_script 'timeout 10', reload Keepalived if it runs, and translate again."
     return 0

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import { selectInputsCoveringAllFeatures } from '../../cover.ts';
+import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { requireTool } from '../../require-tool.ts';
 import { allPlans } from '../targets/written-plans.ts';
 
@@ -41,6 +42,13 @@ function runLinterOnScripts(program: string, ...options: readonly string[]): str
 describe('the generated scripts', () => {
   it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
     expect(runLinterOnScripts('shellcheck', '--format=gcc')).toBe('');
+  });
+
+  // Some warnings need two parts in one file, such as an array and a string of the same name.
+  it.skipIf(!requireTool('shellcheck'))('pass ShellCheck for a pair with a check', () => {
+    const input = renderMigrationScripts(getFixturePlan('start/haproxy-pair'), ['migrate.sh'])[0]?.text;
+    const { status, stdout } = spawnSync('shellcheck', ['--format=gcc', '-'], { input, encoding: 'utf8' });
+    expect([stdout, status]).toEqual(['', 0]);
   });
 
   it.skipIf(!requireTool('shfmt'))('are formatted as "shfmt -i 2 -ci" formats them', () => {
