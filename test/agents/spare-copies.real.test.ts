@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { agentText, inlineSourcedFiles } from '../../templates/agents/index.ts';
 import { getScriptPart } from '../../templates/scripts/index.ts';
+import { requireRoot } from '../require-tool.ts';
 import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 
 it('a check still runs after a purge of its copy and of the copy that it calls, but not without its original', () => {
@@ -42,3 +43,18 @@ it('a notify script still runs after a purge of its copy', () => {
     start_background_script /dev/null ${script}.kp2pcm; wait`;
   expect(execFileSync('sh', ['-c', code], { encoding: 'utf8' })).toBe('has run\n');
 });
+
+it.runIf(requireRoot('files of other users'))(
+  'a restored copy has the owner, group and mode of its spare',
+  () => {
+    const sandbox = new TrackAgentSandbox();
+    onTestFinished(() => sandbox.close());
+    const script = sandbox.writeExecutable('leave', '');
+    const code = `${inlineSourcedFiles('. parts/spare-copies.sh\n')}
+    log_to_syslog() { :; }
+    spare_copies=${sandbox.folder}/spare
+    install -D -o 12 -g 34 -m 770 ${script} $spare_copies${script}.kp2pcm
+    restore_script_copies ${script}.kp2pcm; stat -c '%u %g %a' ${script}.kp2pcm`;
+    expect(execFileSync('sh', ['-c', code], { encoding: 'utf8' })).toBe('12 34 770\n');
+  },
+);

@@ -55,6 +55,12 @@ describe.runIf(canRun)('a node that has another address than that of Corosync', 
       'own add 50; at[1]="own del 50"; at[2]="peer add 50; own add 50"',
     ],
     ['serves', 'no peer answers', 'own add 50; at[2]=exit'],
+    // arping prints a MAC address in capitals, and ip does not.
+    [
+      'serves',
+      'the answer has the MAC address of its own second interface',
+      'ip link add eth1 address 02:00:00:00:00:ab type veth; ip -n peer link set eth0 address 02:00:00:00:00:ab; peer add 50; at[2]=exit',
+    ],
     ['serves', 'both nodes already hold the VIP', 'own add 50; peer add 50'],
     ['serves', 'it may have announced the VIP last', 'at[1]="peer add 50; own add 50"'],
     ['serves', 'only corosync.conf has changed', 'peer add 50; bound=10.0.0.9'],

@@ -60,6 +60,15 @@ describe.skipIf(!requireRoot('network namespaces') || !requireTool('ip'))('kp2pc
     expect(runOnNode(`${code}; has_lost_address && echo stands by || echo serves`)).toBe(`${state}\n`);
   });
 
+  // systemd.exec(5): a restart empties the RuntimeDirectory of a unit, unless RuntimeDirectoryPreserve is set.
+  it('still knows after a restart of its unit that a later interface had an address', () => {
+    const code = `eval "$(print_own_address_unit | grep ^Runtime)"; eval "$(grep ^had_address= ${program})"
+      start_unit() { [[ $RuntimeDirectoryPreserve =~ restart|yes ]] || rm -rf "/run/\${RuntimeDirectory:?}"; mkdir -p "/run/$RuntimeDirectory"; }
+      start_unit; bridge; ip addr add 10.0.0.5/24 dev br0; add IPaddr2 10.0.0.50 br0; (has_lost_address)
+      ip addr flush br0; start_unit; has_lost_address && echo stands by`;
+    expect(runOnNode(code)).toBe('stands by\n');
+  });
+
   // Like Pacemaker 2.1.5, the stub also prints the peer's value unless the query names a node.
   const pacemaker = `systemctl() { :; }; crm_node() { echo lb1; }
     attrd_updater() {

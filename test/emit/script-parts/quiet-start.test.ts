@@ -58,3 +58,20 @@ it('a continued rollback finds a group whose VIP is on lo of a node that it does
     find_displaced_group`;
   expect(execFileSync('bash', ['-c', script], { encoding: 'utf8' })).toBe('B\n');
 });
+
+it.each([
+  ['restart', 'has', 'notify_master /bin/true\n'],
+  ['reload', 'has no', ''],
+])(
+  'after a VIP has moved, a rollback does a %s of a Keepalived that %s notify scripts',
+  (action, _, line) => {
+    const script = `set -eu; add_hook() { :; }; folder=$(mktemp -d); trap 'rm -r "$folder"' EXIT
+    ${getScriptPart('quiet-start').replaceAll('/run/', '$folder/')}
+    cat >"$folder/conf"; node_list_files_to_hide() { echo "$folder/conf"; }
+    mount() { :; }; systemd-run() { :; }; systemctl() { if [[ $2 == keepalived ]]; then echo "$1"; fi; }
+    node_disable_notify_scripts keepalived 4 192.0.2.50
+    node_restore_notify_scripts keepalived restart`;
+    const input = renderInstance(50, line);
+    expect(execFileSync('bash', ['-c', script], { input, encoding: 'utf8' })).toBe(`${action}\n`);
+  },
+);
