@@ -92,7 +92,7 @@ export function findTargetOfAgentAlias(name: AgentName): AgentName | undefined {
 export const agentText = {
   ...Object.fromEntries(Object.entries(ownAgents).map(([name, agent]) => [name, assembleAgent(name, agent)])),
   mail: inlineSourcedFiles(getFileText('mail')),
-  standby: getFileText('standby'),
+  standby: inlineSourcedFiles(getFileText('standby')),
   'watcher.py': getFileText('watcher.py'),
 } as Readonly<Record<AgentName | 'mail' | 'standby' | 'watcher.py', string>>;
 

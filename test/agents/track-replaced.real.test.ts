@@ -33,7 +33,7 @@ const monitor = (runs: number): string =>
 
 /** Does on the node what migrate.sh does before it changes the agent. Pacemaker has the value 1 for the attribute. */
 function handOverResult(): void {
-  const code = `${getScriptPart('hooks')}${getScriptPart('earlier-check-agent')}
+  const code = `${getScriptPart('hooks')}${getScriptPart('agent-states')}${getScriptPart('earlier-check-agent')}
     crm_node() { echo lb1; }; attrd_updater() { echo 'name="kp_a" host="lb1" value="1"'; }
     node_hand_check_result_to_new_agent "$@"`;
   execFileSync('bash', [
@@ -96,7 +96,7 @@ it.skipIf(!requireTool('flock'))(
   'a track script keeps counting its runs when an update adds script_security',
   () => {
     startCheck('track-script', '0');
-    const code = `${getScriptPart('hooks')}${getScriptPart('earlier-check-agent')}node_keep_check_result "$0" a`;
+    const code = `${getScriptPart('hooks')}${getScriptPart('agent-states')}${getScriptPart('earlier-check-agent')}node_keep_check_result "$0" a`;
     execFileSync('bash', ['-euc', code, sandbox.stateFolder]);
     sandbox.runResourceAction('stop', 'a');
     startCheck('track-script', '1');

@@ -3,8 +3,6 @@
 arp_interval=${OCF_RESKEY_arp_interval:-200}
 arp_count=${OCF_RESKEY_arp_count:-5}
 arp_count_refresh=${OCF_RESKEY_arp_count_refresh:-0}
-# The path of the PID file of the background process that sends gratuitous ARP and neighbour advertisements.
-pid_file=$state_folder/$agent-$id.pid
 
 print_metadata_for_gratuitous_arp() {
   print_parameter arp_interval integer 200 'Interval between announcements' \
@@ -34,10 +32,10 @@ announce_addresses() { # COUNT ADDRESS/LENGTH%INTERFACE...
   mkdir -p "$state_folder"
   # Gratuitous ARP draws clients to this node, but replying to them may need a route that is added after the VIPs. So
   # the process that sends gratuitous ARP first waits for the route's resource, whose ID is in `$awaited` (optional).
-  "$python" -IS -c "$announcer" "$pid_file" "${awaited:-}" "$arp_interval" "$@" </dev/null >/dev/null 2>&1 9>&- || :
+  "$python" -IS -c "$announcer" "$announcer_pid_file" "${awaited:-}" "$arp_interval" "$@" </dev/null >/dev/null 2>&1 9>&- || :
 }
 
 # Stops the background process that sends gratuitous ARP, so that it does not attract clients after the VIPs have moved.
 stop_announcements() {
-  rm -f "$pid_file"
+  rm -f "$announcer_pid_file"
 }

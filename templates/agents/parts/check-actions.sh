@@ -1,14 +1,11 @@
 # This part starts, adopts and stops a check. The agent sets `kind` to the kind of its check.
 
 monitor_ms=${OCF_RESKEY_CRM_meta_interval:-0}
-expiry_file=$state_folder/kp2pcm-expires-$name
+expiry_file=$expiry_prefix$name
 # Other agents read the result from this file. See read_attribute in ocf:kp2pcm:notify.
-value_file=$state_folder/kp2pcm-value-$name
-adopted_file=$state_folder/$agent-$id.state.adopted
-# migrate.sh puts the result here if an update restarts a check only to give it a new parameter.
-kept_file=$state_folder/kp2pcm-kept-$id
+value_file=$value_prefix$name
 # If an update is undone, the agent `track` of the earlier release continues from the result in this file.
-result_for_undo=$state_folder/track-$id.state.adopted
+result_for_undo=$earlier_check_file.adopted
 
 usage() {
   print_usage 'Runs a check and stores the result in a node attribute' \
@@ -17,6 +14,7 @@ usage() {
 }
 
 start_check() { # INTERFACE|''
+  # migrate.sh puts the result into kept_file if an update restarts a check only to give it a new parameter.
   adopted_result=$({ cat <"$adopted_file" || cat <"$kept_file"; } 2>/dev/null)
   rm -f "$expiry_file" "$adopted_file" "$kept_file" "$state_file".*
   signal_option=$(print_option_to_reset_signals)

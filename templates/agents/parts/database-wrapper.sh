@@ -17,9 +17,10 @@ export OCF_ROOT="${OCF_ROOT:-/usr/lib/ocf}"
 agent=$OCF_ROOT/resource.d/heartbeat/${0##*/}
 id=${OCF_RESOURCE_INSTANCE:-${0##*/}}
 id=${id%%:*}
-state_folder=${HA_RSCTMP:-/run/resource-agents}
-state_file=$state_folder/$id.server
 this_node=${OCF_RESKEY_CRM_meta_on_node:-$(uname -n)}
+
+. scripts/agent-states
+node_name_agent_states "${0##*/}" "$id"
 
 # A monitor waits this many seconds for an answer. A longer wait would delay a failover, because actions do not overlap.
 answer_limit=3

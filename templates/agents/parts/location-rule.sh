@@ -4,7 +4,7 @@
 # A running check also keeps its result in a file. That is read first, because attrd_updater needs the name of the check
 # as an argument, where a script with `pgrep -f` could find it.
 read_attribute() { # ATTRIBUTE
-  grep . 2>/dev/null <"${HA_RSCTMP:-/run/resource-agents}/kp2pcm-value-$1" ||
+  grep . 2>/dev/null <"$value_prefix$1" ||
     attrd_updater -Q -n "$1" 2>/dev/null | sed -n 's/.* value="\([^"]*\)".*/\1/p'
 }
 

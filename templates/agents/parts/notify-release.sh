@@ -19,7 +19,7 @@ mark_scripts_as_pending() {
 # Waits for the scripts of all these notify clones at the same time, because a sync group can have many.
 wait_for_scripts_of_old_node() { # CLONE ...
   for clone; do
-    shared_folder=$state_folder/kp2pcm-notify/$clone
+    shared_folder=$notify_folders/$clone
     # If the group still runs here, this resource is only being restarted or disabled.
     if [ -f "$shared_folder/pending" ] && [ ! -f "$shared_folder/here" ]; then wait_for_scripts_of_clone & fi
   done

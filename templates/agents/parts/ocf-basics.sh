@@ -13,8 +13,9 @@ agent=${0##*/}
 # Pacemaker appends a colon and a number to the ID of a clone instance.
 instance=${OCF_RESOURCE_INSTANCE:-$agent}
 id=${instance%%:*}
-state_folder=${HA_RSCTMP:-/run/resource-agents}
-state_file=$state_folder/$agent-$id.state
+
+. scripts/agent-states
+node_name_agent_states "$agent" "$id"
 
 # No action of Pacemaker may use a here-document. The sh of RHEL 8 writes it to /tmp, which may be full.
 print_description() { # SHORT-DESCRIPTION LONG-DESCRIPTION

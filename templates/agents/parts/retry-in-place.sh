@@ -13,7 +13,6 @@ member=${OCF_RESOURCE_INSTANCE:-${0##*/}}
 gateway=
 # MEMBER.failing exists while the resource is started without its VIP or route, and has the time of the first failure.
 # ATTRIBUTE/MEMBER is the mark, and has the cause. It outlasts the stop, so that the group does not return.
-retry_folder=${HA_RSCTMP:-/run/resource-agents}/kp2pcm-retry
 failing_file=$retry_folder/$member.failing
 
 # An agent with several VIPs overrides this function. It fails if the last action has added only some of them.

@@ -199,6 +199,7 @@ update_cluster_to_new_plan() {
   # Find deleted resources that are still in Pacemaker's history after an interrupted run. They are cleaned up below.
   remembered=${pacemaker[remembered]:-}
   if [[ $earlier_plan == */planned.xml ]]; then mv "$earlier_plan" "$WORK_DIR/new.xml"; fi
+  remove_states_of_new_resources
   copy_plan_scripts_to_nodes
   cp "$scratch/planned.xml" "$WORK_DIR/planned.new"
   node_rename_durably "$WORK_DIR/planned.new" "$WORK_DIR/planned.xml"
@@ -231,6 +232,15 @@ update_cluster_to_new_plan() {
   mv "$WORK_DIR/planned.xml" "$WORK_DIR/new.xml"
   write_state_file pushed "$(compute_plan_checksum)"
   copy_state_files_to_nodes
+}
+
+# An earlier rollback.sh may have left the state of a resource that only this update brings back.
+remove_states_of_new_resources() {
+  local id new_ids=()
+  for id in "${planned_ids[@]}"; do
+    if [[ " $earlier_ids " != *" $id "* ]] && ! grep -qF " id=\"$id\"" "$scratch/live.xml"; then new_ids+=("$id"); fi
+  done
+  remove_agent_states "${new_ids[@]}"
 }
 
 # Patches the live CIB so that it matches the given CIB file, first.xml or next.xml. Tries up to five times.

@@ -84,10 +84,13 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
 }
 
 # While Keepalived runs, Pacemaker has started nothing, so any state file of the plan is from an earlier migration. The
-# rollback.sh of 0.9.0 and earlier leaves these files, and so does an interrupted rollback.
+# rollback.sh of 0.9.1 and earlier leaves these files, and so does an interrupted rollback.
 forget_earlier_migration() {
-  local id ids
-  remove_agent_states
+  local id ids stopped_ids=()
+  for id in "${planned_ids[@]}"; do # A database does run, and its probe has just recorded its role.
+    if [[ ${plan["agent $id"]:-} != *:@(pgsqlms|redis) ]]; then stopped_ids+=("$id"); fi
+  done
+  remove_agent_states "${stopped_ids[@]}"
   ids=$(awk '{ print $2 }' <<<"$node_output" | sort -u)
   for id in $ids; do run crm_resource --refresh --resource "$id"; done
   if [[ -n $ids ]]; then wait_until_idle; fi

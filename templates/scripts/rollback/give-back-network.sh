@@ -22,13 +22,12 @@ return_network_setup_to_keepalived() {
   if ((${#words[@]} > 0)); then run on_nodes "${reachable_nodes[*]}" node_clear_vmac_interface_aliases "${words[@]}"; fi
 }
 
-# Stops the scripts that read the notify FIFOs, as Keepalived will start its own. Also deletes the saved VRRP states.
+# Stops the scripts that read the notify FIFOs, as Keepalived will start its own.
 node_stop_scripts_that_read_notify_fifos() { # FIFO-RESOURCE...
   local id agent=/usr/lib/ocf/resource.d/kp2pcm/fifo
   for id in "$@"; do
     if [[ -x $agent ]]; then OCF_RESOURCE_INSTANCE=$id "$agent" stop; fi
   done
-  rm -rf /run/resource-agents/kp2pcm-{notify,value-*,kept-*}
 }
 
 # Clears the description (`ip link set alias`) of each VMAC interface that a rollback returns to Keepalived. Otherwise a

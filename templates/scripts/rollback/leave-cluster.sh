@@ -186,12 +186,14 @@ remove_plan_or_shut_down_cluster() {
       say "The cluster has been destroyed."
       ;;
   esac
-  # Stop kp2pcm's link watcher daemon by deleting its state directory. Pacemaker does not stop it in maintenance mode.
-  if [[ $cluster_choice != keep ]]; then run on_nodes "${reachable_nodes[*]}" rm -rf /run/resource-agents/kp2pcm; fi
+  # Without a cluster, no agent needs its state. This also stops kp2pcm's watcher daemon, which Pacemaker has left running.
+  if [[ $cluster_choice != keep ]]; then run on_nodes "${reachable_nodes[*]}" node_remove_all_agent_states; fi
   if [[ $cluster_choice != keep && -e $WORK_DIR/quorum-device ]]; then # corosync-qdevice 3.0.1 exits with 1 at a stop.
     run on_nodes "${reachable_nodes[*]}" sh -c 'systemctl reset-failed corosync-qdevice.service || true'
   fi
 }
+
+node_remove_all_agent_states() { node_name_agent_states '' '' && rm -rf "${state_folder:?}"/*; }
 
 print_what_is_left() {
   if [[ $cluster_choice == stop ]]; then

@@ -34,8 +34,8 @@ keep_results_of_secured_checks() {
 }
 
 node_keep_check_result() { # STATE-DIRECTORY RESOURCE
-  local result=$1/track-$2.state.script.state.result
-  if [[ -e $result ]]; then ln -f "$result" "$1/kp2pcm-kept-$2"; fi
+  HA_RSCTMP=$1 node_name_agent_states track-script "$2"
+  if [[ -e $state_file.result ]]; then ln -f "$state_file.result" "$kept_file"; fi
 }
 
 hand_check_results_to_new_agent() {
@@ -50,8 +50,9 @@ hand_check_results_to_new_agent() {
 }
 
 node_hand_check_result_to_new_agent() { # STATE-DIRECTORY RESOURCE ATTRIBUTE OLD-AGENT
-  local old=$1/track-$2.state adopted=$1/track-script-$2.state.adopted
-  rm -f "$adopted" "$old".script.* # An undo to a release before 0.3.0 can leave the state of the new agent behind.
+  HA_RSCTMP=$1 node_name_agent_states track-script "$2"
+  local old=$earlier_check_file adopted=$adopted_file
+  rm -f "$adopted" "$state_file"* # An undo to a release before 0.3.0 can leave the state of the new agent behind.
   if [[ -e $old.result ]]; then
     # A hard link follows every further run of the old agent, and outlasts its stop.
     if grep -qs "^$3 " "$old"; then ln "$old.result" "$adopted"; fi
@@ -65,7 +66,7 @@ node_hand_check_result_to_new_agent() { # STATE-DIRECTORY RESOURCE ATTRIBUTE OLD
 
 # Before 0.3.0, a stop deleted the attribute at once or ten seconds later, even if another agent had set it by then.
 node_keep_old_agent_from_deleting_attribute() { # STATE-DIRECTORY RESOURCE OLD-AGENT
-  local pid short_stop="case \$1:\${OCF_RESOURCE_INSTANCE%%:*} in stop:$2) exec rm -f $1/track-$2.state ;; esac"
+  local pid short_stop="case \$1:\${OCF_RESOURCE_INSTANCE%%:*} in stop:$2) exec rm -f $earlier_check_file ;; esac"
   if grep -q kp2pcm-expires "$3"; then return 0; fi
   # The update removes this agent afterwards, and an undo installs it anew.
   grep -qxF "$short_stop" "$3" || sed -i "1a $short_stop" "$3"

@@ -27,12 +27,15 @@ remove_script_copies() {
   run on_nodes "${reachable_nodes[*]}" rm -rf /usr/local/sbin/kp2pcm-standby /var/lib/kp2pcm/spare-copies \
     /etc/systemd/system/{kp2pcm-unstandby.service,pacemaker.service.d/kp2pcm-unstandby.conf}
   run on_nodes "${reachable_nodes[*]}" systemctl daemon-reload
+  run on_nodes "${reachable_nodes[*]}" node_remove_standby_state
   for node in "${reachable_nodes[@]}"; do
     if ! does_node_stay_out "$node"; then continue; fi
     warn "A script had taken $node out, so it stays out. When it is ready, run there: systemctl start $KEEPALIVED_UNIT"
   done
   remove_state_files stay-out
 }
+
+node_remove_standby_state() { node_name_agent_states '' '' && rm -f "$standby_prefix".*; }
 
 remove_script_copy() { log_description_and_run "delete $2.kp2pcm on $1" on_node "$1" node_remove_script_copy "$2"; } # NODE FILE
 

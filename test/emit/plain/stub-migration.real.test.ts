@@ -115,7 +115,7 @@ describe('the plain rollback.sh', () => {
       ...onBothNodes(
         'rm -f /usr/local/sbin/kp2pcm-own-address /etc/kp2pcm-own-address.conf /etc/sysctl.d/60-kp2pcm.conf',
       ),
-      ...onBothNodes('systemctl daemon-reload', 'rm -rf /run/resource-agents/*'),
+      ...onBothNodes('systemctl daemon-reload', 'rm -rf /run/resource-agents/* /run/ping-kp_*'),
       ...onBothNodes('rm -f pushed new.xml cutover-begun rollback-begun made-cluster'),
     ]);
   });

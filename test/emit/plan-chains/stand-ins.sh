@@ -13,9 +13,6 @@ sleep() { :; }
 node_archive_state_files() { :; }
 node_extract_state_files() { :; }
 
-# Make node_remove_agent_state_files delete files in the test directory, not in /run/resource-agents of this machine.
-eval "$(declare -f node_remove_agent_state_files | sed "s,/run/resource-agents,$HA_RSCTMP,")"
-
 node_print_facts() { # KEEPALIVED-UNIT KEY...
   node_find_addresses "${@:2}" | sed 's/^/address-of /'
   printf '%s\n' 'ActiveState inactive' 'UnitFileState disabled' 'cluster-boot enabled' 'cluster files' 'marks none'
