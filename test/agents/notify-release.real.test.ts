@@ -43,7 +43,8 @@ function stopGroup(): void {
 describe('the resource that waits for the notify scripts of the old node', () => {
   it('stops only when the script has started, even if starting it is slow', () => {
     becomeMaster(`until [ -e ${record}.end ] || [ ! -e ${record} ]; do sleep 0.1; done`);
-    writeExecutable('bin/setsid', `#!/bin/sh\nsleep 1\necho launched >>${record}\nexec "$@"\n`);
+    const delay = `[ "$3" = run ] || { sleep 1; echo launched >>${record}; }`;
+    writeExecutable('bin/setsid', `#!/bin/sh\n${delay}\nexec "$@"\n`);
     stopGroup();
     expect(runReleaseAction('stop')).toEqual({ status: 0, log: '' });
     expect(readRecordedLines()).toEqual(['launched']);

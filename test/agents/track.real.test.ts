@@ -274,7 +274,7 @@ describe.skipIf(!requireTool('flock'))('the attribute of ocf:kp2pcm:track-script
       sandbox.writeExecutable('bin/cibadmin', `#!/bin/sh\necho '${status.join('\n')}'\n`);
       runChecksWithExitCodes('1');
       const result = `${sandbox.getStateFile('a')}.result`;
-      writeFileSync(result, readFileSync(result, 'utf8').replace(/\d+\n$/, '0\n'));
+      writeFileSync(result, readFileSync(result, 'utf8').replace(/\d+ *\n$/, '0\n'));
       sandbox.monitorAndWaitForCheck('a');
       expect(getReportedValues('a')).toEqual(values);
       expect(readFileSync(getSandboxPath('attributes'), 'utf8').includes('--refresh')).toBe(
