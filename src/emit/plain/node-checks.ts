@@ -2,6 +2,7 @@
 
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
+import { listAcceptedControls } from '../../plan/control-places.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { findWarnings } from '../../plan/warnings.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
@@ -49,7 +50,14 @@ export function collectPreflightChecks(plan: Plan) {
       ...['describe-controls', 'find-controls', 'scan-commands'].map(copyScriptPart),
     ].join('\n'),
     calls,
-    lostControls: ['job', 'bound', 'inline', 'notify', ...(losesCheck ? ['check'] : [])],
+    lostControls: [
+      'job',
+      'bound',
+      'inline',
+      'notify',
+      ...(losesCheck ? ['check'] : []),
+      ...listAcceptedControls(plan),
+    ],
     handledStops: [...new Set(plan.keepalivedStops?.handled.map(({ path }) => `stops ${path}:`))],
     ports: listClusterPorts(plan),
   };
