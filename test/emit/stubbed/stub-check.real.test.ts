@@ -229,7 +229,7 @@ describe('check.sh', () => {
     world.setKeepalivedUnitState('inactive', 'disabled');
     world.writeFile('status', buildHealthyCrmMonXml(plan, 'lb1'));
     const { status, output } = world.runScript('check.sh', []);
-    expect(output).toMatch(/the cutover has left temporary constraints/);
+    expect(output).toMatch(/has left temporary constraints\.\s+Run migrate.sh again/);
     expect(status).toBe(1);
   });
 });
