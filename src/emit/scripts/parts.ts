@@ -148,6 +148,7 @@ const parts: readonly ScriptPart[] = [
   { name: 'own-address-check', in: ['check.sh'] },
   { name: 'quorum-device-unpin', in: scriptsThatChangeCluster },
   { name: 'create-backup', in: ['migrate.sh', 'backup.sh'] },
+  { name: 'agent-states', in: scriptsThatChangeCluster },
   { name: 'remove-plan', in: scriptsThatChangeCluster },
   { name: 'packages', in: ['migrate.sh'] },
   { name: 'install-files', in: ['migrate.sh'] },
