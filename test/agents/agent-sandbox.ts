@@ -104,6 +104,14 @@ export class AgentSandbox {
    */
   waitForRecordedLines(count: number): string[] {
     this.waitForFirstLines(count);
+    // A process shows no environment during an exec. The locks of a notify runner have no such gap.
+    const notifyFolders = join(this.folder, 'state/kp2pcm-notify');
+    if (existsSync(notifyFolders))
+      spawnSync(
+        'sh',
+        ['-c', 'for lock in pending turn; do for clone in *; do flock -w 60 $clone/$lock true; done; done'],
+        { cwd: notifyFolders },
+      );
     waitUntil(
       () => this.listRunningCommands().length === 0,
       () => `These processes of the agent still run: ${this.listRunningCommands().join(', ')}`,

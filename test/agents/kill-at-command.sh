@@ -4,7 +4,7 @@
 kill_at_point() {
   local point="$1 ${BASH_COMMAND//$'\n'/ }" truncation=' > ("[^"]*")$'
   if ((${#FUNCNAME[@]} < 3)); then return; fi
-  echo "$point" >>"$KILL_TRACE"
+  echo "$BASHPID $point" >>"$KILL_TRACE"
   if [[ $point != "$KILL_POINT" ]]; then return; fi
   # The worst moment for a write is when the shell has just emptied the file.
   if [[ $point =~ $truncation ]]; then (shift && eval ": >${BASH_REMATCH[1]}"); fi

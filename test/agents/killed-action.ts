@@ -37,7 +37,10 @@ export function playWithKills<Sandbox extends AgentSandbox>(
       sandbox.close();
     }
   };
-  const commands = play('');
+  // The commands of each process must stay together, so that a change is followed by its successor.
+  const commands = play('')
+    .sort((one, other) => Number.parseInt(one, 10) - Number.parseInt(other, 10))
+    .map((line) => line.replace(/^\d+ /, ''));
   expect(commands).not.toEqual([]);
   const risky = commands.flatMap((command, at) =>
     changesState.test(command) ? commands.slice(at, at + 2) : [],

@@ -257,7 +257,7 @@ it.each([
 it('vip announces its address after a move, although the first monitor was killed', () => {
   const stubs = {
     ip: 'echo "2: eth0 inet 192.0.2.10/24 scope global eth0"',
-    python3: 'echo announced >>@/record',
+    python3: '[ "$2" != -c ] || echo announced >>@/record',
   };
   playWithKills(
     () => new StubbedNode('vip', { ip: '192.0.2.10', cidr_netmask: '24', nic: 'eth0' }, stubs),
