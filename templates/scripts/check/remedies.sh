@@ -3,7 +3,8 @@
 # A stop of Keepalived is not enough: clients would keep sending to this node, and its notify scripts have run for
 # Keepalived's states. After the restart, the VIPs are announced again, and the scripts get the node's true state.
 advise_on_running_keepalived() { # NODE UNIT
-  echo "Keepalived runs on $1. Run there: systemctl disable --now $2; systemctl restart pacemaker"
+  echo "Keepalived runs on $1. The repair moves that node's resources." \
+    "Run there: systemctl disable --now $2; systemctl restart pacemaker"
 }
 
 # Pacemaker exits if the node that leads the cluster has a newer feature set, and does so at each further start.
@@ -18,7 +19,7 @@ node_describe_lockout() { # NODE
 }
 
 # After one failed write, as on a full disk, Pacemaker keeps the CIB only in memory. SIGPIPE turns the writes on again,
-# and the next change causes one. Each change raises the epoch, and reaches a healthy disk a moment later.
+# and a changed property causes one. Each change raises the epoch, and reaches a healthy disk a moment later.
 node_describe_unsaved_cib() {
   local current saved program='/<cib / { print value("epoch") }'
   current=$(cibadmin --query 2>/dev/null | node_read_xml "$program") || return 0
@@ -27,6 +28,6 @@ node_describe_unsaved_cib() {
     if ((saved >= current)); then return 0; fi
     sleep 0.3
   done
-  echo "Pacemaker no longer saves the CIB, so a power loss would undo changes." \
-    "When the disk has room, run there: pkill -PIPE -x pacemaker-based; cibadmin --bump"
+  echo "Pacemaker no longer saves the CIB. When the disk has room, run there: pkill -PIPE -x pacemaker-based;" \
+    "crm_attribute -n last-lrm-refresh -v \$(date +%s)"
 }
