@@ -232,6 +232,15 @@ describe('the plain check.sh', () => {
   });
 });
 
+it('the plain check.sh advises to stop Keepalived beside Pacemaker, but not after a rollback', () => {
+  const world = copyForTest(migrated);
+  world.writeFile('on/lb2-keepalived', 'yes\n');
+  expect(world.run('check.sh').output).toContain('disable --now keepalived; systemctl restart pacemaker');
+  const { output } = copyForTest(migrated).runToEnd('rollback.sh').run('check.sh');
+  expect(output).toContain('Keepalived runs on lb2.');
+  expect(output).not.toContain('disable --now');
+});
+
 it('the plain backup.sh refuses to overwrite the backup after the cutover', () => {
   const world = copyForTest(migrated);
   expect(world.run('backup.sh')).toEqual({ status: 1, output: expect.stringContaining('already migrated') });
