@@ -42,5 +42,6 @@ print_advice_on_adding_link() { # COMPARISON
   if [[ -z $addresses ]]; then return 0; fi
   echo " To add a link on the network of VRRP, open the UDP ports 5405 to 5412 there, and run this on one node:"
   echo "   pcs cluster link add$addresses options link_priority=2 ping_interval=200" \
-    "ping_timeout=$((TOKEN > 800 ? TOKEN / 2 : 400)) pong_count=1"
+    "$(print_timeout_for_several_links) pong_count=1"
+  echo "Before you add or replace a node, list both addresses of each node in kp2pcm.yaml, the old one first."
 }

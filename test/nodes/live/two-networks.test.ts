@@ -95,7 +95,11 @@ describe.skipIf(!canRunClusterTests())('a pair whose node names belong to a mana
     await runScript(0, `${migrate} --accept-differences`);
     const [command = 'false'] = /pcs cluster link add .*/.exec(await runScript(0, migrate)) ?? [];
     await cluster.run('lb1', command);
+    // A new token rewrites the timers, which must fit two links although the plan has one.
+    await translate('cluster: { token: 2s }');
     expect(await runScript(0, migrate)).not.toContain('than VRRP');
+    const settings = await cluster.run('lb2', 'cat /etc/corosync/corosync.conf');
+    expect(settings.match(/(?<=knet_ping_timeout: )\d+/g)).toEqual(['1000', '1000']);
     await runScript(0, '/var/lib/kp2pcm/cluster/scripts/check.sh --brief');
     await expectHarmlessFailureOfManagement();
   });
