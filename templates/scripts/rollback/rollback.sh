@@ -281,7 +281,7 @@ main() {
   run_hook after_return
   say "== $cluster_choice the cluster"
   remove_plan_or_shut_down_cluster
-  remove_agent_states "${planned_ids[@]}"
+  remove_agent_states "${planned_ids[@]}" "${earlier_resources[@]}"
   run_hook at_end
   remove_state_files cutover-begun
   remove_unused_agents ''

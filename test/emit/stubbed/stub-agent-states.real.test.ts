@@ -124,7 +124,10 @@ it('a rollback that keeps the cluster deletes the VRRP state of its own plan, an
   const world = new ReactingWorld(planNodes(renderVrrpPair({ lines: 'notify /bin/true' })).plan);
   onTestFinished(() => world.remove());
   expect(world.runScript('migrate.sh', ['--yes'])).toMatchObject({ status: 0 });
-  for (const name of ['VI_1', 'VI_2']) world.writeFile(`states/kp2pcm-notify/notify-${name}/running`, '');
+  // VI_3 is from another version of this plan.
+  world.writeFile('work/planned.xml', '<primitive id="notify-VI_3"/>\n');
+  for (const name of ['VI_1', 'VI_2', 'VI_3'])
+    world.writeFile(`states/kp2pcm-notify/notify-${name}/running`, '');
   const folder = join(world.folder, 'states');
   expect(world.runScript('rollback.sh', ['--yes', '--keep-cluster'], { HA_RSCTMP: folder })).toMatchObject({
     status: 0,
