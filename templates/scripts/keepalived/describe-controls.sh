@@ -24,9 +24,9 @@ node_describe_keepalived_controls() { # UNIT LOST-KIND... ACCEPTED-PLACE...
         ;;
       harmless-*) ;;
       restart | revives)
-        echo "$severity $place restarts Keepalived after a script has stopped it, but nothing would end the standby of" \
-          "that node. Let a check fail with exit 1 in place of the stop, and track it in each vrrp_instance without a" \
-          "weight."
+        echo "$severity $place restarts Keepalived after a script has stopped it, but nothing would end the standby" \
+          "of that node. Let a check fail with exit 1 in place of the stop, and track it in each vrrp_instance" \
+          "without a weight."
         ;;
       bound)
         echo "$severity $place stops Keepalived together with $subject. That failover would be lost." \

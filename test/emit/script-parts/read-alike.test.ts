@@ -14,7 +14,7 @@ function runKeepalivedVersionCheck(plannedRelease: Release, installed: string): 
     firewall-cmd() { false; }
     keepalived() { echo 'Keepalived v${installed} (01/01,2024)'; }
     . templates/scripts/migrate/preflight.sh
-    requirements=() nodes=() needed_files=() lacking='' naming='' links='' KEEPALIVED_UNIT=keepalived.service
+    requirements=() nodes=() needed_files=() lacking='' naming='' links='' joining='' this_node=lb1 KEEPALIVED_UNIT=keepalived.service
     READ_AS=(${plannedRelease} ${from} ${before})
     node_run_preflight_checks :`;
   return execFileSync('bash', ['-c', program], { encoding: 'utf8' });
