@@ -235,6 +235,7 @@ describe('the plain check.sh', () => {
 it('the plain check.sh advises to stop Keepalived beside Pacemaker, but not after a rollback', () => {
   const world = copyForTest(migrated);
   world.writeFile('on/lb2-keepalived', 'yes\n');
+  world.writeFile('cluster-status', '    * vip-192.0.2.1\t(ocf:heartbeat:IPaddr2):\t Started lb1\n');
   expect(world.run('check.sh').output).toContain('disable --now keepalived; systemctl restart pacemaker');
   const { output } = copyForTest(migrated).runToEnd('rollback.sh').run('check.sh');
   expect(output).toContain('Keepalived runs on lb2.');
