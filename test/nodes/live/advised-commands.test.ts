@@ -137,7 +137,7 @@ describe.skipIf(!canRunClusterTests()).each(['quorum', 'plain'])(
     it('removes the constraints of an interrupted change', async () => {
       const finding = /temporary constraints\.\s+Run (.*) again/;
       const leaveTraces = `cp /var/lib/kp2pcm/cluster/{new,planned}.xml
-        pcs constraint location add kp-cutover-WEB WEB "$(${onHolder} uname -n)" INFINITY`;
+        cibadmin --create --scope constraints -X "<rsc_location id='kp-cutover-WEB' rsc='WEB' node='$(${onHolder} uname -n)' score='INFINITY'/>"`;
       await cause(finding, leaveTraces);
       const [, command] = finding.exec(getFindings());
       await pair.cluster.run('lb1', `bash /var/lib/kp2pcm/cluster/scripts/${command} --yes`);
