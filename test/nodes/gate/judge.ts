@@ -24,6 +24,11 @@ export const judgeServer = ({ vips }: PairState, node: string): string[] =>
 export const judgeRole = ({ roles }: PairState, node: string, role = ''): string[] =>
   roles[node] === role ? [] : [`the notify scripts have left ${roles[node]} on ${node}, instead of ${role}`];
 
+export const judgeRoute = (state: PairState): string[] =>
+  state.routers && state.routers.join() !== getActiveNode(state)
+    ? [`the route is on ${state.routers.join(' and ') || 'no node'}`]
+    : [];
+
 /** Judges a pair whose faults are all repaired. The witness must pass too, so these are Keepalived's own results. */
 export function judgeRecovery(state: PairState, preempts: boolean): string[] {
   const active = preempts ? 'lb1' : getActiveNode(state);
@@ -32,9 +37,6 @@ export function judgeRecovery(state: PairState, preempts: boolean): string[] {
     ...state.vips
       .filter(({ holders }) => holders.join() !== active)
       .map(({ vip, holders }) => `${vip} is on ${holders.join(' and ') || 'no node'}`),
-    ...(state.routers && state.routers.join() !== active
-      ? [`the route is on ${state.routers.join(' and ') || 'no node'}`]
-      : []),
     ...state.nodesOut.map((node) => `${node} is out, or sees a node that is out`),
     ...Object.keys(state.roles).flatMap((node) =>
       judgeRole(state, node, node === active ? 'MASTER' : 'BACKUP'),

@@ -10,6 +10,7 @@ import {
   getActiveNode,
   judgeRecovery,
   judgeRole,
+  judgeRoute,
   judgeServer,
   judgeTimes,
 } from './judge.ts';
@@ -35,9 +36,13 @@ export async function waitUntilFaultless(
   }
 }
 
-export function waitForRecovery(pair: Pair): Promise<string[]> {
+/** The route of the witness is not judged, because a killed Keepalived leaves it on the node that was MASTER. */
+export function waitForRecovery(pair: Pair, role?: 'witness'): Promise<string[]> {
   const preempts = !pair.form.listInstanceLines('lb1').flat().includes('nopreempt');
-  return waitUntilFaultless(3 * allowanceMs, async () => judgeRecovery(await pair.readState(), preempts));
+  return waitUntilFaultless(3 * allowanceMs, async () => {
+    const state = await pair.readState();
+    return [...judgeRecovery(state, preempts), ...(role === 'witness' ? [] : judgeRoute(state))];
+  });
 }
 
 /** True if resources have failed, and none of these failures should have expired by now. */
@@ -170,7 +175,10 @@ export async function playEvent(
 
   await applyStep(event.repair);
   await letNodesIn(...sides);
-  const [ofWitness, after] = await Promise.all([waitForRecovery(witness), waitForRecovery(tested)]);
+  const [ofWitness, after] = await Promise.all([
+    waitForRecovery(witness, 'witness'),
+    waitForRecovery(tested),
+  ]);
   if (ofWitness.length > 0) throw new Error(`Keepalived does not recover: ${ofWitness.join('; ')}`);
   const [node = ''] = sides[1].hit;
   if (after.length === 0) after.push(...(await waitForCheckScript(tested, node)));
