@@ -1,7 +1,7 @@
 import { type EventName, isCut } from './sequence.ts';
 
 /** The report's figure for a dead node leaves out the time of the fencing device. The test's power switch needs this. */
-const fencingDeviceS = 2;
+export const fencingDeviceS = 2;
 
 const stop = 'The active node stops';
 const failedCheck = 'A check without a weight fails';
@@ -30,8 +30,8 @@ const rowsByEvent: Partial<Record<EventName, readonly string[]>> = {
   hang: ['The server stops answering', 'The server hangs', failedCheck],
 };
 
-/** Returns the time without writes that the text of MIGRATION.md announces. It is 0 for an event that it omits. */
-export function readAnnouncedTimeS(report: string, event: EventName): number {
+/** Returns the longest time that the tables of MIGRATION.md give for the event whose title begins with this text. */
+export function readTimeOfRowS(report: string, title: string): number | undefined {
   const rows = report.split('\n').map((line) =>
     line
       .split('|')
@@ -41,12 +41,17 @@ export function readAnnouncedTimeS(report: string, event: EventName): number {
   // The first table has a column for each profile. The others have this plan last, and their times include the first's.
   const readTime = (cells: readonly string[]): number =>
     Number(/([\d.]+) s$/.exec((cells.length === 4 ? cells[2] : cells.at(-1)) ?? '')?.[1] ?? 0);
+  const times = rows
+    .filter(([first]) => first?.split('<br> ').some((line) => line.startsWith(title)))
+    .map(readTime);
+  return times.length > 0 ? Math.max(...times) : undefined;
+}
+
+/** Returns the time without writes that the text of MIGRATION.md announces. It is 0 for an event that it omits. */
+export function readAnnouncedTimeS(report: string, event: EventName): number {
   for (const title of rowsByEvent[event] ?? []) {
-    const times = rows
-      .filter(([first]) => first?.split('<br> ').some((line) => line.startsWith(title)))
-      .map(readTime);
-    if (times.length > 0)
-      return Math.max(...times) + (event === 'kill-primary' || isCut(event) ? fencingDeviceS : 0);
+    const timeS = readTimeOfRowS(report, title);
+    if (timeS !== undefined) return timeS + (event === 'kill-primary' || isCut(event) ? fencingDeviceS : 0);
   }
   return 0;
 }

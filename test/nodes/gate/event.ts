@@ -4,6 +4,7 @@ import type { Pair } from './pair.ts';
 
 /** With three nodes, `both` hits all of them. */
 export type Target = 'active' | 'other' | 'both';
+export const allTargets: readonly Target[] = ['active', 'other', 'both'];
 export type Step = (pair: Pair, node: string) => Promise<unknown>;
 
 export interface GateEvent {

@@ -1,6 +1,14 @@
 import { pause } from '../harness/live-cluster.ts';
-import { createSeededRandom, toShuffled } from '../prove/random-numbers.ts';
-import { breakService, brokenService, crash, type GateEvent, run, type Step, takeNodeOut } from './event.ts';
+import {
+  allTargets,
+  breakService,
+  brokenService,
+  crash,
+  type GateEvent,
+  run,
+  type Step,
+  takeNodeOut,
+} from './event.ts';
 import { web } from './forms.ts';
 import { longTermEvents } from './long-term-events.ts';
 import { maintenanceEvents } from './maintenance-events.ts';
@@ -150,11 +158,9 @@ export const events: Readonly<Record<string, GateEvent>> = {
   },
 };
 
-/** Lists the events of a form as EVENT:TARGET, in the order that the seed gives. */
-export function drawEvents(form: string, seed: number): readonly string[] {
-  const all = Object.entries(events).flatMap(([name, { only }]) => {
+/** Lists the events of a form as EVENT:TARGET. */
+export const listEvents = (form: string): string[] =>
+  Object.entries(events).flatMap(([name, { only }]) => {
     if (only && !only.forms.includes(form)) return [];
-    return (only?.target ? [only.target] : ['active', 'other', 'both']).map((target) => `${name}:${target}`);
+    return (only?.target ? [only.target] : allTargets).map((target) => `${name}:${target}`);
   });
-  return toShuffled(all, createSeededRandom(seed));
-}

@@ -1,4 +1,4 @@
-// The clusters of the gate. Each has Debian's nginx, a check script and notify scripts.
+// The clusters of the gate. One has an NFS server. The others have Debian's nginx, a check script and notify scripts.
 import { isIPv4, isIPv6 } from 'node:net';
 import type { NamedUnit } from '../../../src/keepalived/node-facts.ts';
 import { buildConfigBlock, type Instance, renderKeepalivedConf } from '../harness/keepalived-nodes.ts';
@@ -27,8 +27,11 @@ export interface Form {
    * belongs to the first instance.
    */
   readonly services: readonly { readonly unit: string; readonly vip: string; readonly port: number }[];
-  readonly check: string;
-  readonly checkSettings: readonly string[];
+  /** The text of the check script, and the lines of its vrrp_script. */
+  readonly check?: string;
+  readonly checkSettings?: readonly string[];
+  /** A disk that all nodes share. Such a form has the events and the judge of the directory nfs. */
+  readonly disk?: typeof sharedDisk;
   readonly globalLines?: readonly string[];
   readonly listInstanceLines: (node: string) => readonly (readonly string[])[];
   /** These files exist only on the nodes. kp2pcm does not get them. */
@@ -47,6 +50,7 @@ export const listMachines = (form: Form): readonly string[] => [
 
 export const web = { unit: 'nginx', vip: '192.0.2.50', port: 80 };
 const webOnIpv6 = { ...web, vip: '2001:db8:77::50' };
+export const sharedDisk = { device: '/dev/sdb1', directory: '/data', type: 'ext4' };
 const route = '198.51.100.0/24';
 /** In the managed form, this file names the VIP if the node had it before the last start of nginx was done. */
 export const earlyVipFile = '/run/early-vip';
@@ -172,9 +176,30 @@ export const forms: Readonly<Record<string, Form>> = {
     checkSettings: ['interval 2', 'fall 2', 'weight 60'],
     listInstanceLines: () => [[...trackScript, ...notifyScripts]],
   },
+  // The example of docs/guide/nfs.md, with nfs-ganesha in place of the kernel's server.
+  nfs: {
+    nodes: ['lb1', 'lb2', 'lb3'],
+    options: [],
+    disk: sharedDisk,
+    settings: {
+      fencing: { devices: { switch: { agent: 'fence_switch', nodes: ['lb1', 'lb2', 'lb3'] } } },
+      services: { files: { follows: 'VI_1', ganesha: { filesystem: sharedDisk } } },
+    },
+    services: [{ unit: 'nfs-ganesha', vip: web.vip, port: 2049 }],
+    listInstanceLines: () => [
+      [
+        'nopreempt',
+        `notify_master "/bin/sh -c 'mount /data; systemctl start nfs-ganesha'"`,
+        ...['backup', 'fault', 'stop'].map(
+          (role) => `notify_${role} "/bin/sh -c 'systemctl stop nfs-ganesha; umount /data'"`,
+        ),
+      ],
+    ],
+  },
 };
 
 export function listKeepalivedFiles(form: Form, node: string): Record<string, string> {
+  const { disk } = form;
   const vips = form.services.map(({ vip }) => vip);
   const linesOfFirstInstance = [
     ...vips.filter(isIPv6).flatMap((vip) => buildConfigBlock('virtual_ipaddress_excluded', `${vip}/64`)),
@@ -191,16 +216,19 @@ export function listKeepalivedFiles(form: Form, node: string): Record<string, st
   );
   const lines = [
     ...buildConfigBlock('global_defs', 'script_user root', 'enable_script_security'),
-    ...buildConfigBlock(
-      'vrrp_script check_web',
-      'script /etc/keepalived/check_web.sh',
-      ...form.checkSettings,
-    ),
+    ...(form.checkSettings
+      ? buildConfigBlock(
+          'vrrp_script check_web',
+          'script /etc/keepalived/check_web.sh',
+          ...form.checkSettings,
+        )
+      : []),
     ...(form.globalLines ?? []),
   ];
   return {
     '/etc/keepalived/keepalived.conf': renderKeepalivedConf({ lines, instances }, node),
-    '/etc/keepalived/check_web.sh': `#!/bin/bash\n${form.check}\n`,
+    ...(form.check && { '/etc/keepalived/check_web.sh': `#!/bin/bash\n${form.check}\n` }),
+    ...(disk && { '/etc/fstab': `${disk.device} ${disk.directory} ${disk.type} noauto 0 0\n` }),
     '/etc/keepalived/role.sh': `#!/bin/sh\necho "$(cut -d ' ' -f 22 /proc/$$/stat) $$ $1" >>${roleFile}\n`,
   };
 }

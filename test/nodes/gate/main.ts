@@ -2,9 +2,8 @@
 import { Argument, Command } from 'commander';
 import { describeMissingRequirement } from '../harness/require-cluster.ts';
 import { printLine } from '../prove/watch.ts';
-import { drawEvents } from './events.ts';
 import { type Form, forms } from './forms.ts';
-import { closingSteps, playRound } from './round.ts';
+import { drawSteps, playForm } from './play-form.ts';
 
 const command = new Command('npm run tool -- gate')
   .addArgument(new Argument('<form>').choices(Object.keys(forms)))
@@ -16,8 +15,8 @@ const { seed } = command.opts<{ seed: string }>();
 const missing = describeMissingRequirement();
 if (missing) command.error(`The gate cannot run here: ${missing}`);
 
-const steps = chosen.length > 0 ? chosen : [...drawEvents(name, Number(seed)), ...closingSteps];
+const steps = chosen.length > 0 ? chosen : drawSteps(name, Number(seed));
 printLine(`To repeat this round: npm run tool -- gate ${name} ${steps.join(' ')}`);
-const faults = await playRound(forms[name] as Form, steps, process.env['KP2PCM_RELEASE']);
+const faults = await playForm(forms[name] as Form, steps, process.env['KP2PCM_RELEASE']);
 printLine([...faults, `The form ${name} has ${faults.length === 0 ? 'passed' : 'FAILED'}.`].join('\n'));
 process.exitCode = faults.length === 0 ? 0 : 1;

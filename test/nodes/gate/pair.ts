@@ -68,12 +68,17 @@ export class Pair {
     await startRequestLog(this.cluster, this.form.services);
   }
 
-  async #installServices(node: string): Promise<void> {
+  protected async installFilesOfForm(node: string): Promise<void> {
     const { cluster, form } = this;
     for (const [path, text] of Object.entries(listKeepalivedFiles(form, node)))
       await cluster.writeFile(node, path, text, path.endsWith('.sh') ? '755' : '644');
     for (const [path, text] of Object.entries({ ...shortStopOfPcsd, ...form.unitFiles }))
       await cluster.writeFile(node, `/etc/systemd/system/${path}`, text);
+  }
+
+  async #installServices(node: string): Promise<void> {
+    const { cluster, form } = this;
+    await this.installFilesOfForm(node);
     await cluster.writeFile(node, '/etc/haproxy/haproxy.cfg', writeHaproxyConfiguration(node));
     const names = form.units?.map(({ name }) => name) ?? [];
     await cluster.run(
@@ -110,11 +115,16 @@ export class Pair {
     await this.cluster.powerOff(node);
   }
 
+  /** Returns a command that succeeds on a node that runs Keepalived, or that sees all nodes online in the cluster. */
+  protected writeTestOfMembership(): string {
+    return this.isMigrated
+      ? `timeout 5 crm_mon -1 | grep -qF 'Online: [ ${this.nodes.join(' ')} ]'`
+      : 'systemctl is-active --quiet keepalived';
+  }
+
   async readState(): Promise<PairState> {
     const { cluster, form, nodes } = this;
-    const isIn = this.isMigrated
-      ? `timeout 5 crm_mon -1 | grep -qF 'Online: [ ${nodes.join(' ')} ]'`
-      : 'systemctl is-active --quiet keepalived';
+    const isIn = this.writeTestOfMembership();
     const script = `echo "$(sort -V ${roleFile} | tail -n 1 | cut -d ' ' -f 3)"; ${isIn} && echo in || echo out; ip -br address | xargs; ip route | xargs`;
     const [reports, answers] = await Promise.all([
       Promise.all(nodes.map(async (node) => (await cluster.tryRun(node, script)).stdout.split('\n'))),

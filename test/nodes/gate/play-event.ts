@@ -17,7 +17,7 @@ import {
 import type { Pair } from './pair.ts';
 
 /** A cause lasts at least this long, so that both systems notice it. */
-const shortestCauseMs = 7000;
+export const shortestCauseMs = 7000;
 /** With a cloned service, a script takes an idle node out only after this time. The downtime keeps its own limit. */
 const graceOfClonesMs = 60_000;
 /** Pacemaker remembers a failed action for up to five minutes, and check.sh reports it for that long. */

@@ -5,7 +5,7 @@ import { LiveCluster, pause } from '../harness/live-cluster.ts';
 import { requireExitStatus } from '../harness/plain-scripts.ts';
 import type { RequestCounts } from '../harness/web-servers.ts';
 import { printLine } from '../prove/watch.ts';
-import { brokenService, type Target } from './event.ts';
+import { brokenService } from './event.ts';
 import { events } from './events.ts';
 import { type Form, getPeer, listMachines, listNodes } from './forms.ts';
 import { allowanceMs, getActiveNode, judgeServer } from './judge.ts';
@@ -13,9 +13,7 @@ import { countRequestsDuring, describeGaps } from './lost-requests.ts';
 import { Pair } from './pair.ts';
 import { playEvent, waitForCheckScript, waitForRecovery, waitUntilFaultless } from './play-event.ts';
 import { regenerateForm, translateForm } from './scripts.ts';
-
-/** The steps after the events. The first rollback finds the VIPs on another node than the next migration does. */
-export const closingSteps = ['rollback-after-failover', 'migrate', 'rollback-with-late-keepalived'];
+import { delayKeepalived, listLeftStateFiles, parseEventStep, playSteps } from './steps.ts';
 
 /** The witness keeps Keepalived. */
 interface Pairs {
@@ -49,15 +47,9 @@ async function runScriptUnderRequests(
   return faults;
 }
 
-/** A state file that stays would make the next migration take its resource for running. */
 async function rollBack(pairs: Pairs): Promise<string[]> {
-  const { tested } = pairs;
-  const faults = await runScriptUnderRequests(pairs, 'rollback.sh', () => tested.rollBack());
-  for (const node of tested.nodes) {
-    const files = await tested.cluster.run(node, 'find /run/resource-agents -type f | xargs -r');
-    if (files) faults.push(`the rollback has left state files on ${node}: ${files}`);
-  }
-  return faults;
+  const faults = await runScriptUnderRequests(pairs, 'rollback.sh', () => pairs.tested.rollBack());
+  return [...faults, ...(await listLeftStateFiles(pairs.tested))];
 }
 
 async function migrate(pairs: Pairs): Promise<string[]> {
@@ -78,14 +70,14 @@ async function rollBackAfterFailover(pairs: Pairs): Promise<string[]> {
   );
   faults.push(...(await rollBack(pairs)));
   await brokenService.repair(pair, node);
-  if (pair.form.check.includes('stop keepalived')) await pair.cluster.run(node, 'systemctl start keepalived');
+  if (pair.form.check?.includes('stop keepalived'))
+    await pair.cluster.run(node, 'systemctl start keepalived');
   return [...faults, ...(await waitForRecovery(pair))];
 }
 
 async function rollBackWithLateKeepalived(pairs: Pairs): Promise<string[]> {
   const pair = pairs.tested;
-  await pair.runOnAll(`printf '[Service]\\nExecStartPre=/bin/sleep 6\\n' |
-    install -D -m 644 /dev/stdin /etc/systemd/system/keepalived.service.d/late.conf; systemctl daemon-reload`);
+  await delayKeepalived(pair);
   return [...(await rollBack(pairs)), ...(await waitForRecovery(pair))];
 }
 
@@ -119,15 +111,7 @@ async function playStep(step: string, pairs: Pairs, release?: string): Promise<s
   if (step === 'archived-rollback') return rollBackWithArchivedScript(pairs, release);
   if (step === 'rollback-after-failover') return rollBackAfterFailover(pairs);
   if (step === 'rollback-with-late-keepalived') return rollBackWithLateKeepalived(pairs);
-  const [, name = '', target] = /^(.*):(active|other|both)$/.exec(step) ?? [];
-  const event = events[name];
-  if (!event) throw new Error(`There is no step ${step}. An example is reboot:active.`);
-  return playEvent(event, target as Target, witness, tested);
-}
-
-async function printJournals({ cluster, nodes }: Pair, sinceMs: number): Promise<void> {
-  const command = `journalctl -o short-precise --since @${Math.floor(sinceMs / 1000)}; crm_mon -1Arf`;
-  for (const node of nodes) printLine((await cluster.tryRun(node, command)).stdout.replace(/^/gm, '    | '));
+  return playEvent(...parseEventStep(step, events), witness, tested);
 }
 
 /**
@@ -143,24 +127,13 @@ export async function playRound(form: Form, steps: readonly string[], release?: 
     LiveCluster.boot(name, listMachines(form)),
   ]);
   const [witness, tested] = [new Pair(clusters[0], form), new Pair(clusters[1], form)];
-  const found: string[] = [];
   try {
     await witness.runOnAll('systemctl disable --now pacemaker corosync pcsd pcsd-ruby');
     await Promise.all([witness.startKeepalived(), tested.startKeepalived()]);
     await copyOutputToNode(tested.cluster, 'lb1', files);
-    for (const step of ['migrate', ...steps]) {
-      const sinceMs = Date.now();
-      printLine(`== ${step}`);
-      const faults = await playStep(step, { witness, tested }, release).catch(async (error) => {
-        for (const pair of [witness, tested]) await printJournals(pair, sinceMs);
-        throw error;
-      });
-      for (const fault of faults) printLine(`NOT OK  ${fault}`);
-      if (faults.length > 0) for (const pair of [witness, tested]) await printJournals(pair, sinceMs);
-      else printLine(`ok      after ${Math.round((Date.now() - sinceMs) / 1000)} s`);
-      found.push(...faults.map((fault) => `${step}: ${fault}`));
-    }
-    return found;
+    return await playSteps(['migrate', ...steps], [witness, tested], (step) =>
+      playStep(step, { witness, tested }, release),
+    );
   } finally {
     await Promise.all(clusters.map((cluster) => cluster.destroy()));
   }

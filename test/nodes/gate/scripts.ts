@@ -12,14 +12,14 @@ const writeFacts = ({ units }: Form, name: string): string =>
 
 type Files = { name: string; text: string }[];
 
-function writeScripts(form: Form, write: (collected: CollectedNodes) => Files): Files {
+function writeFiles(form: Form, write: (collected: CollectedNodes) => Files, suffix = '.sh'): Files {
   const collected = new CollectedNodes(listNodes(form), (node) => ({
     ...listKeepalivedFiles(form, node),
     ...(form.units && { '/kp2pcm-facts.json': writeFacts(form, node) }),
   }));
   try {
     if (form.settings) collected.addSettings(JSON.stringify(form.settings));
-    return write(collected).filter(({ name }) => name.endsWith('.sh'));
+    return write(collected).filter(({ name }) => name.endsWith(suffix));
   } finally {
     collected.remove();
   }
@@ -27,13 +27,16 @@ function writeScripts(form: Form, write: (collected: CollectedNodes) => Files): 
 
 /** Returns the scripts that these sources, or the checkout of another release, write for a form. */
 export const translateForm = (form: Form, release?: string): Files =>
-  writeScripts(form, (collected) =>
+  writeFiles(form, (collected) =>
     collected[form.usesMainCommand ? 'translateOneFile' : 'translate'](form.options, release),
   );
 
+export const writeReportOfForm = (form: Form): string =>
+  writeFiles(form, (collected) => collected.translate(form.options), 'MIGRATION.md')[0]?.text ?? '';
+
 /** Returns the scripts that the installed package makes of the output directory of a release. */
 export const regenerateForm = (form: Form, release?: string): Files =>
-  writeScripts(form, (collected) => {
+  writeFiles(form, (collected) => {
     collected.translate(form.options, release);
     return collected.regenerate();
   });

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import type { EventRow } from '../prove/event-row.ts';
-import { measureNfsFailover } from '../prove/nfs.ts';
 import { measureTopology, topologies } from '../prove/shapes.ts';
 import { runSoakTest } from '../prove/soak.ts';
 import { measureRollingUpgrade } from '../prove/upgrade.ts';
@@ -40,11 +39,6 @@ describe.skipIf(!canRunClusterTests())('after the migration,', () => {
 
   it('the VIPs are where Keepalived would have them after random events', async () => {
     expect(await withNewCluster(3, (cluster) => runSoakTest(cluster, (events) => events >= 8))).toEqual([]);
-  });
-
-  it('a client of nfs-ganesha loses no file and no lock in a failover', async () => {
-    const rows = await withNewCluster(2, (cluster) => measureNfsFailover(cluster, 50));
-    expect(rows.map(({ lost }) => lost)).toEqual([0]);
   });
 
   it('a rolling upgrade from Debian 12 to 13 causes no split brain', async () => {

@@ -17,7 +17,6 @@ import { measureLinks } from './links.ts';
 import { publishedTables, publishResults } from './measured-page.ts';
 import { measureMissingInterface } from './missing-interface.ts';
 import { measureNetworkTypes } from './networks.ts';
-import { measureNfsFailover } from './nfs.ts';
 import { plainParts } from './plain.ts';
 import { compareAgentProfiles } from './profiles.ts';
 import { measureQuorumDevice } from './quorum-device.ts';
@@ -55,7 +54,6 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
     (cluster, report, amount) => measureWatchdogFencing(cluster, shape, report, amount),
   ]),
   upgrade: [[3, measureRollingUpgrade]],
-  nfs: [[2, (cluster, report) => measureNfsFailover(cluster, 700, report)]],
   ...(isUserModeLinux && { balancer: [[2, measureLoadBalancer]], networks: [[2, measureNetworkTypes]] }),
 };
 

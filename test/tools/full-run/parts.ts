@@ -1,8 +1,7 @@
 import { basename } from 'node:path';
 import { listCuts } from '../../nodes/data/sequence.ts';
-import { drawEvents } from '../../nodes/gate/events.ts';
 import { forms } from '../../nodes/gate/forms.ts';
-import { closingSteps } from '../../nodes/gate/round.ts';
+import { drawSteps } from '../../nodes/gate/play-form.ts';
 import { identifyForm } from '../../nodes/gate/scripts.ts';
 import { runsInCi } from '../../nodes/live/in-ci.ts';
 import { readProjectFiles } from '../../project-files.ts';
@@ -64,7 +63,7 @@ function listTestsWithMoreInputs(files: ReturnType<typeof readProjectFiles>): st
 function listPartsOfGate(seed: number): Part[] {
   return Object.entries(forms).flatMap(([name, form]) => {
     const round = tool(`gate ${name} --seed ${seed}`);
-    const steps = ['update', ...drawEvents(name, seed), ...closingSteps].join(' ');
+    const steps = ['update', ...drawSteps(name, seed)].join(' ');
     const afterUpdate = [
       'test/tools/with-release.sh',
       lastReleaseWithHiddenDropIn,
@@ -77,8 +76,10 @@ function listPartsOfGate(seed: number): Part[] {
     ];
     const commands = {
       [name]: name === 'managed' ? afterUpdate : round,
-      ...(['default', 'managed'].includes(name) && {
+      ...(['default', 'managed', 'nfs'].includes(name) && {
         [`${name}-debian-13`]: ['env', 'KP2PCM_SUITE=trixie', ...round],
+      }),
+      ...(['default', 'managed'].includes(name) && {
         [`${name}-from-0.8.0`]: updateFrom(lastReleaseWithVisibleCommands),
         [`${name}-from-0.9.0`]: updateFrom(lastReleaseWithHiddenDropIn),
       }),

@@ -1,0 +1,173 @@
+// One round of the gate with a shared disk. It has no witness, because Keepalived would mount the disk twice.
+import type { CommandResult } from '../../../../src/cli/nodes/run-command.ts';
+import { copyOutputToNode } from '../../harness/bundle.ts';
+import { LiveCluster, pause } from '../../harness/live-cluster.ts';
+import { requireExitStatus } from '../../harness/plain-scripts.ts';
+import { printLine } from '../../prove/watch.ts';
+import { allTargets, type Target } from '../event.ts';
+import { type Form, getPeer, listNodes } from '../forms.ts';
+import { allowanceMs } from '../judge.ts';
+import { shortestCauseMs, waitForCheckScript, waitUntilFaultless } from '../play-event.ts';
+import { translateForm, writeReportOfForm } from '../scripts.ts';
+import { delayKeepalived, listLeftStateFiles, parseEventStep, playSteps } from '../steps.ts';
+import { type Pause, readAnnouncedPauseMs } from './announced-pauses.ts';
+import { type NfsEvent, nfsEvents } from './events.ts';
+import { findLongestPauseMs, judgeMembers, judgeMountHistory, judgePlacement } from './judge.ts';
+import { type ClientReport, NfsServers } from './servers.ts';
+
+export const listNfsEvents = (): string[] =>
+  Object.entries(nfsEvents).flatMap(([name, { targets = allTargets }]) =>
+    targets.map((target) => `${name}:${target}`),
+  );
+
+class NfsRound {
+  readonly #servers: NfsServers;
+  readonly #release: string | undefined;
+  #report: string;
+  #readFiles = 0;
+
+  constructor(servers: NfsServers, release?: string) {
+    this.#servers = servers;
+    this.#release = release;
+    this.#report = writeReportOfForm(servers.form);
+  }
+
+  async playStep(step: string): Promise<string[]> {
+    const servers = this.#servers;
+    if (step === 'migrate') return this.#migrate(this.#release);
+    if (step === 'update') return this.#migrate();
+    if (step === 'rollback-after-failover')
+      return [...(await this.playStep('standby:active')), ...(await this.#rollBack())];
+    if (step === 'rollback-with-late-keepalived')
+      return delayKeepalived(servers).then(() => this.#rollBack());
+    if (step === 'read-all') {
+      this.#readFiles = 0;
+      return this.#judge(0, Number.POSITIVE_INFINITY);
+    }
+    return this.#playEvent(...parseEventStep(step, nfsEvents));
+  }
+
+  async #migrate(release?: string): Promise<string[]> {
+    const servers = this.#servers;
+    const isFirst = !servers.isMigrated;
+    await copyOutputToNode(servers.cluster, 'lb1', translateForm(servers.form, release));
+    const faults = await this.#runScript(() => servers.migrate(), true);
+    const restart = /run `(pcs resource restart \S+)` once/.exec(this.#report)?.[1] ?? 'false';
+    if (isFirst)
+      faults.push(
+        ...(await this.#playEvent(
+          { cause: ({ cluster }, node) => cluster.run(node, restart), pause: 'move' },
+          'active',
+        )),
+      );
+    return faults;
+  }
+
+  async #rollBack(): Promise<string[]> {
+    const faults = await this.#runScript(() => this.#servers.rollBack(), false);
+    return [...faults, ...(await listLeftStateFiles(this.#servers))];
+  }
+
+  async #runScript(run: () => Promise<CommandResult>, isMigration: boolean): Promise<string[]> {
+    const sinceMs = Date.now();
+    const output = requireExitStatus(0, await run());
+    this.#servers.isMigrated = isMigration;
+    // Keepalived and Pacemaker may still react after the script has ended.
+    await pause(4000);
+    const faults = await this.#judge(sinceMs, this.#getLimitMs('none'));
+    if (faults.length > 0) printLine(output);
+    return faults;
+  }
+
+  #getLimitMs(pause: Pause): number {
+    return readAnnouncedPauseMs(this.#report, pause);
+  }
+
+  async #playEvent(event: NfsEvent, target: Target): Promise<string[]> {
+    const servers = this.#servers;
+    const active = await servers.findActiveNode();
+    const hit = { active: [active], other: [getPeer(active)], both: servers.nodes }[target];
+    const waitsForRepair = event.waitsForRepair ?? (target === 'both' && event.disablesNode === true);
+    const beganMs = Date.now();
+    await Promise.all(hit.map((node) => event.cause(servers, node)));
+    await pause(shortestCauseMs);
+    const during = await this.#judgeDuringCause(event, hit, waitsForRepair);
+    await Promise.all(hit.map((node) => event.repair?.(servers, node)));
+
+    // MIGRATION.md has no estimate for the start of a whole cluster, so that gets the gate's usual allowance.
+    const limitMs =
+      this.#getLimitMs(target === 'other' ? 'none' : event.pause) +
+      (target === 'both' && event.pause !== 'none' ? allowanceMs : 0);
+    const after = await this.#judge(waitsForRepair ? Date.now() : beganMs, limitMs, hit[0], event.inspection);
+    return [...during.map((fault) => `before the repair, ${fault}`), ...after];
+  }
+
+  async #judgeDuringCause(
+    event: NfsEvent,
+    hit: readonly string[],
+    waitsForRepair: boolean,
+  ): Promise<string[]> {
+    const servers = this.#servers;
+    if (event.waitsForRepair)
+      return (await servers.readNodeStates()).flatMap(({ node, hasDisk }) =>
+        hasDisk ? `${node} has mounted the disk without fencing` : [],
+      );
+    if (waitsForRepair) return [];
+    await servers.askClient('write');
+    // The repair must not prevent the fencing of a lost node.
+    await servers.cluster.tryRun(await servers.findActiveNode(), 'crm_resource --wait --timeout=60');
+    return waitUntilFaultless(allowanceMs, async () => {
+      const states = await servers.readNodeStates();
+      const stuck = states.filter(({ node, hasVip }) => event.disablesNode && hasVip && hit.includes(node));
+      return [...judgePlacement(states), ...stuck.map(({ node }) => `${node} still has the VIP`)];
+    });
+  }
+
+  /** Waits for the recovery, and then judges the nodes, the new files and the pauses since a moment. */
+  async #judge(sinceMs: number, limitMs: number, node = 'lb2', inspection = ':'): Promise<string[]> {
+    const servers = this.#servers;
+    await servers.askClient('write', Math.min(limitMs, 600_000) + 3 * allowanceMs);
+    const faults = await waitUntilFaultless(3 * allowanceMs, async () => {
+      const states = await servers.readNodeStates();
+      return [...judgePlacement(states), ...judgeMembers(states)];
+    });
+    if (faults.length === 0 && servers.isMigrated) faults.push(...(await waitForCheckScript(servers, node)));
+    faults.push(...((await servers.cluster.tryRun(node, inspection)).stdout.match(/.+/g) ?? []));
+
+    const client: ClientReport = JSON.parse(await servers.askClient(`read ${this.#readFiles}`));
+    const history = await servers.readMountHistory();
+    const pauseMs = findLongestPauseMs(client.pauses, sinceMs);
+    const times = `pause ${(pauseMs / 1000).toFixed(1)} s (limit ${(limitMs / 1000).toFixed(1)} s)`;
+    printLine(
+      `        ${times}, ${client.files - this.#readFiles} files read, disk on ${history.join(', ')}`,
+    );
+    this.#readFiles = client.files;
+    return [
+      ...faults,
+      ...judgeMountHistory(history),
+      ...(client.damaged.length > 0 ? [`these files are missing or wrong: ${client.damaged.join(' ')}`] : []),
+      ...(client.lostLocks > 0 ? ['the client has lost its lock'] : []),
+      ...(pauseMs <= limitMs ? [] : [times]),
+    ];
+  }
+}
+
+/**
+ * Migrates the form, plays the steps, reads all files again, and returns all faults. Nothing is cleaned between the steps.
+ * @param release The checkout of another release, whose scripts are used until the step `update`.
+ */
+export async function playNfsRound(
+  form: Form,
+  steps: readonly string[],
+  release?: string,
+): Promise<string[]> {
+  const name = process.env['KP2PCM_CLUSTER'] ?? `gate-${process.pid}`;
+  const servers = new NfsServers(await LiveCluster.boot(name, listNodes(form)), form);
+  try {
+    const round = new NfsRound(servers, release);
+    await servers.startKeepalived();
+    return await playSteps(['migrate', ...steps, 'read-all'], [servers], (step) => round.playStep(step));
+  } finally {
+    await servers.cluster.destroy();
+  }
+}
