@@ -39,6 +39,7 @@ const cutoverStep: readonly NodeChange[] = [
   ['replication-cutover', 'Makes systemd leave the UNIT of a database alone.', '', '/etc/systemd/system/UNIT.d/kp2pcm-server.conf /run/systemd/system/ (a drop-in)'],
   ['balancers', 'Starts the health checker, if it is Keepalived. Failed real servers keep weight 0.', 'systemctl enable keepalived-checker; systemctl start keepalived-checker; ipvsadm --restore; systemd-run'],
   ['cutover', 'Keeps Keepalived from starting.', 'systemctl mask keepalived'],
+  ['disk-guard', 'Also does so without the mask, because its scripts would mount the disk again.', '', '/etc/systemd/system/keepalived.service.d/kp2pcm-disk.conf'],
 ];
 
 /** The changes of updates and rare cases, which stand after the plan. */

@@ -93,6 +93,7 @@ const hasReplicaGuard = createAgentUsagePredicate(/^ocf:kp2pcm:replica-guard$/);
 const mayFollowDatabase = (plan: Plan): boolean =>
   mayFollowAgent('ocf:heartbeat:pgsqlms')(plan) || mayFollowAgent('ocf:heartbeat:redis')(plan);
 
+const hasMounts = (plan: Plan): boolean => getResourceLookupTables(plan).hasMounts;
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
 /**
@@ -296,7 +297,8 @@ const parts: readonly ScriptPart[] = [
   { name: 'current-copy-adoption', in: ['migrate.sh'], when: hasReplicaGuard },
   { name: 'earlier-database-agents', in: ['migrate.sh'], when: hasReplicaGuard },
   { name: 'replication-rollback', in: ['rollback.sh'], when: followsPrimary },
-  { name: 'mounts', in: scriptsThatRunChecks, when: (plan) => getResourceLookupTables(plan).hasMounts },
+  { name: 'mounts', in: scriptsThatRunChecks, when: hasMounts },
+  { name: 'disk-guard', in: ['migrate.sh'], when: hasMounts },
   {
     name: 'adopt-checks',
     in: ['migrate.sh'],
