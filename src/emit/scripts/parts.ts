@@ -250,6 +250,7 @@ const parts: readonly ScriptPart[] = [
   { name: 'quorum-device-pin', in: ['migrate.sh'], when: hasQuorumDevice },
   { name: 'quorum-device-setup', in: ['migrate.sh'], when: hasQuorumDevice },
   { name: 'fencing', in: ['migrate.sh'], when: ({ cluster }) => cluster.fencing !== 'none' },
+  { name: 'unfenced-nodes', in: ['check.sh'], when: ({ cluster }) => cluster.fencing === 'devices' },
   { name: 'watchdog-record', in: ['migrate.sh'] },
   { name: 'watchdog-record', in: ['rollback.sh'], when: hasWatchdog },
   { name: 'watchdog-guard', in: ['migrate.sh'] },
