@@ -84,6 +84,10 @@ export function buildDowntimeSection(plan: Plan) {
     nodeFailure: formatSeconds(failoverMs),
     pause: formatSeconds(Math.floor(computeToleratedPauseMs(tokenMs, tokenHoldMs) / 100) * 100),
     isFenced: fencing !== 'none',
+    fencingRetry: formatDuration(
+      plan.properties.find(({ name }) => name === 'cluster-recheck-interval')?.value,
+    ),
+    diskDelays: describeDelaysByDisks(plan),
     databases: joinWithAnd(listFollowedClones(plan, true)),
     hasRedis: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:redis'),
     hasPostgresql: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:pgsqlms'),
@@ -103,6 +107,24 @@ export function buildDowntimeSection(plan: Plan) {
     migrates: migrating.size > 0,
     hasVirtualMac: primitives.some(({ agent }) => agent === 'ocf:kp2pcm:vmac'),
   };
+}
+
+const formatDuration = (duration: string | undefined): string =>
+  duration === undefined ? '' : formatSeconds(parseDurationMs(duration));
+
+/** Returns for how long a disk that is busy or missing can delay its group, or null if no group has a disk. */
+function describeDelaysByDisks(plan: Plan): { busy: string; missing: string } | null {
+  for (const { id, meta } of getResourceLookupTables(plan).groups) {
+    const disk = listPrimitivesInGroupOrClone(plan, id).find(({ agent }) => agent.endsWith(':Filesystem'));
+    if (!disk) continue;
+    // The agent sends SIGTERM for half of the timeout, and then SIGKILL.
+    const stop = disk.operations.find(({ name }) => name === 'stop');
+    return {
+      busy: formatDuration(stop?.options['timeout']),
+      missing: formatDuration(meta['failure-timeout']),
+    };
+  }
+  return null;
 }
 
 function describeCorosyncLink(plan: Plan, hasTable: boolean) {

@@ -10,6 +10,7 @@ import {
   createPrimitive,
   describeOriginOfClusterElement,
   listSourcePositions,
+  retriedAfterFailure,
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { canSplitBrainCorruptData } from '../model/placed-service.ts';
@@ -123,7 +124,10 @@ function buildStonithResources(
   );
   const nodesWithDevice = new Set(devices.flatMap(({ nodes }) => nodes.map(({ node }) => node.value)));
   const nodesWithoutDevice = context.cluster.nodes.filter(({ name }) => !nodesWithDevice.has(name));
+  const why = 'Pacemaker gives up after ten failed attempts to fence, and tries again only at this interval';
+  const origin = describeOriginOfClusterElement(rule, 'equivalent', why, [at]);
   return {
+    properties: [{ name: 'cluster-recheck-interval', value: '60s', origin }],
     resources: stonithDevices.map(({ resource }) => resource),
     secrets: stonithDevices.flatMap(({ secrets }) => secrets),
     fencingLevels: levels.flatMap(({ node, levels: nodeLevels }) =>
@@ -200,6 +204,8 @@ function buildStonithResource(
       agent: `stonith:${program.replace(/^stonith:/, '')}`,
       attributes: { ...presets, ...attributes, ...buildPcmkHostListOrMap(nodes), ...delayAttributes },
       operations: [{ name: 'monitor', options: { interval: monitor } }],
+      // Otherwise a device that was down for one monitor would stay stopped until a cleanup.
+      meta: retriedAfterFailure,
       origin: describeOriginOfClusterElement(rule, 'equivalent', `fences ${nodeNames}${reason}`, [name.at]),
     }),
     secrets,

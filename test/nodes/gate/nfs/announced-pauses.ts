@@ -2,7 +2,7 @@
 import { fencingDeviceS, readTimeOfRowS } from '../../data/announced-times.ts';
 
 /** What MIGRATION.md would call the effect of an event on the active node. */
-export type Pause = 'none' | 'move' | 'busy-disk' | 'failed-service' | 'death' | 'expired-failure';
+export type Pause = 'none' | 'move' | 'busy-disk' | 'failed-service' | 'death' | 'late-disk' | 'late-fencing';
 
 /** The client connects again after 2 s without an answer, so it notices a server that much later. */
 const clientTimeoutS = 2;
@@ -22,7 +22,8 @@ export function readAnnouncedPauseMs(report: string, pause: Pause): number {
     'busy-disk': () => seconds.move() + readNumber(/keeps a disk busy.*? (\d+) s/),
     'failed-service': () => readRow('A service fails'),
     death: () => readRow('The active node dies') + fencingDeviceS,
-    'expired-failure': () => seconds.move() + readNumber(/tries again after (\d+) s/),
+    'late-fencing': () => seconds.move() + readNumber(/tries again every (\d+) s/),
+    'late-disk': () => seconds.move() + readNumber(/tries again after (\d+) s/),
   };
   return 1000 * (seconds[pause]() + clientTimeoutS);
 }

@@ -146,7 +146,7 @@ export const nfsEvents: Readonly<Record<string, NfsEvent>> = {
     targets: ['active'],
   },
   'late-disk': { ...bootWithLateDisk, pause: 'move', targets: ['active'] },
-  'late-disks': { ...bootWithLateDisk, pause: 'expired-failure', targets: ['both'] },
+  'late-disks': { ...bootWithLateDisk, pause: 'late-disk', targets: ['both'] },
   // The outage outlasts the interval of the device's monitor.
   'device-down': {
     cause: (servers, node) => setDeviceDown(servers, node).then(() => pause(65_000)),
@@ -158,7 +158,7 @@ export const nfsEvents: Readonly<Record<string, NfsEvent>> = {
     cause: dieWithoutDevice,
     repair: setDeviceUp,
     waitsForRepair: true,
-    pause: 'expired-failure',
+    pause: 'late-fencing',
     targets: ['active'],
   },
   // Only a person can know that the node is off.
