@@ -254,6 +254,42 @@ it.each([
   },
 );
 
+it('ip-route removes the route that a killed monitor has added after a failed start', () => {
+  const stubs = {
+    ip: `case " $* " in *' del '*) : >@/kernel ;; *' show '*) cat @/kernel ;; *) grep -q up @/link && echo 10.9.0.0/16 >>@/kernel ;; esac`,
+    cibadmin: `echo '<expression attribute="kp_incomplete_a"/>'`,
+  };
+  playWithKills(
+    () => new StubbedNode('ip-route', { destination: '10.9.0.0/16', device: 'eth0' }, stubs),
+    (node, killingShell) => {
+      for (const name of ['kernel', 'link']) node.write(name, '');
+      node.finish('start');
+      node.write('link', 'up');
+      node.finish('monitor', killingShell);
+      node.finish('stop');
+      expect(node.read('kernel')).toBe('');
+    },
+  );
+});
+
+it('promote-secondaries sets the sysctl after a killed monitor, and restores it at the stop', () => {
+  playWithKills(
+    () => new StubbedNode('promote-secondaries', { interfaces: 'eth0' }),
+    (node, killingShell) => {
+      // A file stands for the sysctl, which a redirection does not empty.
+      const code = readFileOrEmpty(node.agent).replaceAll('>"$setting"', '1<>"$setting"');
+      node.useCode(code.replace('/proc/sys/net/ipv4/conf', node.folder));
+      node.finish('start');
+      node.write('eth0/promote_secondaries', '0');
+      node.finish('monitor', killingShell);
+      node.finish('monitor');
+      expect(node.read('eth0/promote_secondaries')).toBe('1');
+      node.finish('stop');
+      expect(node.read('eth0/promote_secondaries')).toBe('0');
+    },
+  );
+});
+
 it('vip announces its address after a move, although the first monitor was killed', () => {
   const stubs = {
     ip: 'echo "2: eth0 inet 192.0.2.10/24 scope global eth0"',

@@ -60,6 +60,8 @@ add_route_or_rule() { # WORD ...
     return
   fi
   if is_route_or_rule_started "$@" && ! is_route_or_rule_skipped; then return 0; fi
+  # If Pacemaker kills this retry after ip has succeeded, the next action must not take the entry for absent.
+  if [ -f "$state_file" ] && is_route_or_rule_skipped; then save_resource_state adding; fi
   before=$(list_routes_or_rules)
   if ! problem=$(add_or_delete_route_or_rule add "$@" 2>&1); then
     # The route or rule may already exist, because Keepalived left it behind or the agent has lost its state file.
