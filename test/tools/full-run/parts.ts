@@ -22,6 +22,8 @@ const tool = (words: string): string[] => ['npm', 'run', '--silent', 'tool', '--
 const lastReleaseWithVisibleCommands = 'cf3738d1';
 /** The commit of kp2pcm 0.9.0, which hid Pacemaker's drop-in of a managed unit behind its own. */
 const lastReleaseWithHiddenDropIn = 'e22d5701';
+/** The commit of kp2pcm 0.9.1, whose agents could not recover from a killed monitor. */
+const lastReleaseWithoutRecovery = '5d759954';
 /** The commit of kp2pcm 0.5.0, the first release that made clusters with data. */
 const firstReleaseWithData = '877f7065';
 /** The commit of kp2pcm 0.6.0, the last release that ran databases without a wrapper. */
@@ -82,6 +84,7 @@ function listPartsOfGate(seed: number): Part[] {
       ...(['default', 'managed'].includes(name) && {
         [`${name}-from-0.8.0`]: updateFrom(lastReleaseWithVisibleCommands),
         [`${name}-from-0.9.0`]: updateFrom(lastReleaseWithHiddenDropIn),
+        [`${name}-from-0.9.1`]: updateFrom(lastReleaseWithoutRecovery),
       }),
     };
     return Object.entries(commands).map(([part, command]) => ({
