@@ -107,6 +107,15 @@ describe.skipIf(!ready)('the wrapper', () => {
     await expect.poll(readMark).toBe('none');
   });
 
+  it('keeps that mark although the sleep of its background process is killed', async () => {
+    const lines = ['virtual_ipaddress_excluded {', '198.51.101.5/24 dev eth9 no_track', '}'];
+    const { host, run, readMark, editCib } = await setUpMember(lines);
+    writeFileSync(join(host.folder, 'bin/sleep'), '#!/bin/sh\n/bin/sleep 0.05; exit 143\n');
+    run('monitor');
+    editCib('score="150"', 'score="500"');
+    await expect.poll(readMark).toBe('kp_incomplete_vi_1=-401');
+  });
+
   it('fails only on this node if the group has lost its rule', async () => {
     const lines = ['virtual_ipaddress_excluded {', '198.51.101.5/24 dev eth9 no_track', '}'];
     const { run, readMark, editCib } = await setUpMember(lines);

@@ -111,7 +111,7 @@ unmark_node_when_cause_is_gone() {
   parameters="//primitive[@id='$member']/instance_attributes"
   definition=$(query_cib "$parameters")
   good_rounds=0
-  while [ "$good_rounds" -lt 4 ] && sleep 4 && find_mark; do
+  while [ "$good_rounds" -lt 4 ] && { sleep 4 || :; } && find_mark; do
     if [ ! -f "$failing_file" ] && is_mark_outdated; then good_rounds=$((good_rounds + 1)); else good_rounds=0; fi
   done
   unmark_node

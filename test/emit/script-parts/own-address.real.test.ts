@@ -83,6 +83,12 @@ describe.skipIf(!requireRoot('network namespaces') || !requireTool('ip'))('kp2pc
     expect(runOnNode(code)).toBe('--update yes\n--delete\n');
   });
 
+  it('keeps the standby without its address, although its sleep is killed', () => {
+    const code = `${pacemaker}; watch eth0; lose 0; sleep() { ((++slept < 9)) || exit; return 143; }
+      stand_by_until_address_returns | grep -e --`;
+    expect(runOnNode(code)).toBe('--update yes\n');
+  });
+
   it('leaves the standby of an administrator alone', () => {
     expect(runOnNode(`${pacemaker}; for stored in on true; do end_standby; done; echo "$stored"`)).toBe(
       'true\n',
