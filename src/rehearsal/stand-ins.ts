@@ -210,6 +210,21 @@ export function findUnitOfCheck(
   return { unit: unit?.name, isReplaced: replacement !== undefined };
 }
 
+/** Returns the command that makes the stub of a check follow its unit, if that unit runs on every node. */
+export function writeLinkToUnit(
+  { units }: Layout,
+  { configured }: RehearsalNode,
+  check: string,
+  unit: string,
+): string {
+  const script = configured.scripts.find(({ name }) => name === check);
+  return script &&
+    !failsBySucceeding(script) &&
+    units.some(({ name, isEnabled }) => name === unit && isEnabled)
+    ? callFunction('let_script_follow_unit', findStubNumber(configured, script.argv), nameUnitMarker(unit))
+    : '';
+}
+
 /** Returns the command that makes a unit of Pacemaker crash and fail to start, or that repairs it. */
 export const writeUnitSwitch = (unit: string, fails: boolean): string =>
   callFunction('switch_unit', fails ? 'failing' : 'healthy', unit);

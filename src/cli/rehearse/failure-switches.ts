@@ -9,6 +9,7 @@ import {
   nameUnitMarker,
   stopsKeepalived,
   writeCheckSwitch,
+  writeLinkToUnit,
   writeUnitSwitch,
 } from '../../rehearsal/stand-ins.ts';
 import {
@@ -88,8 +89,13 @@ function switchScriptOrFile(target: Target, check: NonNullable<FailureEvent['che
   const { cluster, layout, system, event, node } = target;
   const managed = system === 'Pacemaker' ? findUnitOfCheck(layout, node, check) : undefined;
   const set = (fails: boolean) => {
-    const unitSwitch = managed?.unit === undefined ? '' : writeUnitSwitch(managed.unit, fails);
-    return runStandInFunctions(cluster, node, `${writeCheckSwitch(node, check, fails)}\n${unitSwitch}`);
+    const lines = [writeCheckSwitch(node, check, fails)];
+    if (managed?.unit !== undefined)
+      lines.push(
+        ...(fails ? [writeLinkToUnit(layout, node, check.name, managed.unit)] : []),
+        writeUnitSwitch(managed.unit, fails),
+      );
+    return runStandInFunctions(cluster, node, lines.join('\n'));
   };
   const log = check.kind === 'script' && !managed?.isReplaced ? findCheckLog(node, check.name) : undefined;
   const switches = { run: () => set(true), repair: () => set(false) };

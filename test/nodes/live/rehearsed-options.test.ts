@@ -23,6 +23,10 @@ const fenceYaml = 'fencing: { devices: { power: { agent: fence_ipmilan, nodes: [
 
 const cases: Readonly<Record<string, Case>> = {
   'a service beside its check': { options: '--manage-services --events check,death', lines: checkLines },
+  'a service whose check runs every second': {
+    options: '--manage-services --events check',
+    lines: 'track_script {\nchk_named\n}',
+  },
   'a service that replaces notify scripts': { options: '--manage-services --quick', lines: nginxLines },
   'a service that notify scripts start': { options: '--quick', lines: nginxLines },
   'the fast profile': { options: '--agents fast', lines: checkLines, owners: 2 },
@@ -57,6 +61,7 @@ const writeConfiguration = (priority: number, lines = ''): string =>
     ? 'global_defs {\n}\n'
     : `global_defs {\nscript_user root\n}
 ${lines.includes('chk_haproxy') ? 'vrrp_script chk_haproxy {\nscript "/usr/bin/killall -0 haproxy"\ninterval 2\n}' : ''}
+${lines.includes('chk_named') ? 'vrrp_script chk_named {\nscript "/usr/bin/pidof named"\n}' : ''}
 vrrp_instance VI_1 {\ninterface eth0\nvirtual_router_id 51\npriority ${priority}
 virtual_ipaddress {\n192.0.2.10/24\n}\n${lines}\n}\n`;
 

@@ -108,6 +108,11 @@ switch_script() { # failing|healthy NUMBER
   if [[ $1 == failing ]]; then touch "$state/failing-script-$2"; else rm -f "$state/failing-script-$2"; fi
 }
 
+# From now on, the check also fails while its unit is down. After a repair, Pacemaker needs seconds to start the unit.
+let_script_follow_unit() { # NUMBER MARKER-OF-THE-UNIT
+  install -m 644 <(echo "$2") "$state/unit-of-script-$1"
+}
+
 switch_file() { # PATH VALUE
   echo "$2" >"$1"
 }

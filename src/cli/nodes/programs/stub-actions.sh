@@ -8,6 +8,7 @@ act_as_check() { # NUMBER
   if [[ -s $state/fail-once-$1 ]]; then : >"$state/fail-once-$1" && exit 1; fi
   local status=0 log=/exchange/checks/$HOSTNAME-$1
   if [[ -e $state/failing-script-$1 ]]; then status=1; fi
+  if [[ -s $state/unit-of-script-$1 && ! -e $(<"$state/unit-of-script-$1") ]]; then status=1; fi
   # Two accounts may run the same command.
   umask 0
   echo "$status" >>"$log"
