@@ -13,6 +13,10 @@ wait_until_idle() { # [SECONDS, after which it returns without a warning]
   if (($# == 0)); then warn "The cluster is still busy after $((SECONDS - began)) s."; fi
 }
 
+# Each cleanup that a script advises begins with this command. A cleanup during the start of a systemd unit holds up all
+# failovers for 80 s, and can stop the unit. The limit is for a cluster that never gets idle.
+WAIT_FIRST='crm_resource --wait --timeout=120;'
+
 read_cluster_property() { # NAME
   on_node "${control_node:-$this_node}" crm_attribute --type crm_config --name "$1" --query --quiet 2>/dev/null || true
 }

@@ -194,7 +194,7 @@ check_cluster() {
   warn_of_hostnames_in_corosync_conf
   rank=effect run_check_and_print_ok_or_failure "the cluster has quorum" "the cluster has no quorum" test -n "${pacemaker[quorum]:-}"
   rank=effect run_check_and_print_ok_or_failure "no action has failed" \
-    "actions have failed. Fix the cause that pcs status names, then run: pcs resource cleanup" test -z "${pacemaker[failure]:-}"
+    "actions have failed. Fix the cause that pcs status names, then run: $WAIT_FIRST pcs resource cleanup" test -z "${pacemaker[failure]:-}"
   if has_cutover_constraints; then
     report_failed_check "a cutover or change has left temporary constraints. Run migrate.sh again"
   fi
@@ -225,7 +225,7 @@ report_marked_nodes() {
     while IFS=: read -r id cause; do
       if [[ -n ${plan["avoids ${plan["group $id"]:-} $node"]:-} ]]; then continue; fi
       report_failed_check "$id cannot start on $node: $cause. If this message outlasts the repair, run:" \
-        "pcs resource refresh $id node=$node"
+        "$WAIT_FIRST pcs resource refresh $id node=$node"
     done < <(on_node "$node" node_list_marks)
   done
 }

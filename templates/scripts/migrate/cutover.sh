@@ -168,7 +168,7 @@ abort_on_predicted_resource_moves() { # ERROR-MESSAGE...
   # Abort the cutover if the simulation has a Stop action for a VIP, which means that no node would run that VIP.
   if grep -qFf <(printf '* Stop %s (\n' "${resources[@]%%/*}") < <(tr -s ' ' <<<"$moves"); then
     die "Pacemaker would stop a VIP and start it on no other node. No option overrides this. The VIPs are still up." \
-      "Fix the cause (pcs status --full, crm_simulate -sL), then run: pcs resource cleanup"
+      "Fix the cause (pcs status --full, crm_simulate -sL), then run: $WAIT_FIRST pcs resource cleanup"
   fi
   say "The scores make Pacemaker take the actions above after the cutover (--accept-moves). A resource that it" \
     "migrates stays up. Any other resource is down for a few tenths of a second."

@@ -67,7 +67,7 @@ explain_missing_primaries() {
     if [[ -n $stopped ]]; then
       report_failed_check "$database has no primary, and its server is stopped on ${stopped// / and }. Keep the data there." \
         "Fix the cause that pcs status or the server's log names, and end any standby or ban." \
-        "Then run: pcs resource cleanup $database-clone"
+        "Then run: $WAIT_FIRST pcs resource cleanup $database-clone"
     fi
     if [[ -n $old && $stopped != "$(xargs <<<"$current $old")" ]]; then
       explain_wait_for_current_copy "$database" "$old" "$current" "$stopped"
@@ -83,7 +83,7 @@ explain_wait_for_current_copy() { # DATABASE "OLD-NODE..." "CURRENT-NODE..." "NO
     first="pcs node standby $3 --wait && "
     reason="The copy on $3 is current, but is not promoted. Look for a failed check or a standby in pcs status --full."
     reason+=" Remove a ban with: pcs resource clear $1-clone."
-    reason+=" If its promotion has failed, put $2 on standby, run pcs resource cleanup, and end the standby."
+    reason+=" If its promotion has failed, put $2 on standby, run '$WAIT_FIRST pcs resource cleanup', and end the standby."
     risk+=" The command leaves $3 on standby, so that you can save its data."
   elif [[ ${plan["agent $1"]:-} == *:redis ]]; then
     explain_choice_of_redis_copy "$1" "$2" "$4" "$last"

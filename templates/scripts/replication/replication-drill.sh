@@ -37,7 +37,7 @@ restart_replica() { # CLONE NODE
   wait_until_idle
   if [[ " $(list_nodes_that_run_clone "$1") " != *" $2 "* ]]; then
     die "The cluster cannot start $1 on $2, so the failover test stops. The primary has not been touched. pcs status" \
-      "and the server's log say why. Fix that, and run: pcs resource cleanup $1"
+      "and the server's log say why. Fix that, and run: $WAIT_FIRST pcs resource cleanup $1"
   elif ! wait_for_replicas "$1" 120; then
     while read -r node text; do warn "$node: $text"; done < <(list_findings_about_copies behind)
     die "$1 on $2 does not follow the primary after a restart, so the failover test stops. The primary has not been touched."

@@ -203,5 +203,5 @@ unblock_failed_stops_after_change() {
 unblock_failed_stops_or_exit() {
   unblock_failed_stops ||
     die "A resource has failed to stop, or a node is lost. The resource stays blocked, so that its node is not reset." \
-      "See pcs status, fix the cause, and run: pcs resource cleanup"
+      "See pcs status, fix the cause, and run: $WAIT_FIRST pcs resource cleanup"
 }

@@ -31,7 +31,9 @@ describe.skipIf(!requireRoot('namespaces'))('check.sh, for a database without a 
       explain({ copy: 'db1 current\\ndb2 old\\n', promotion: bothKnowDb1, running: 'db2', trouble }),
     ).toEqual([
       'the server of redis on db1 has ended unexpectedly',
-      expect.stringMatching(/stopped on db1\..* run: pcs resource cleanup redis-clone$/),
+      expect.stringMatching(
+        /stopped on db1\..* run: crm_resource --wait .*; pcs resource cleanup redis-clone$/,
+      ),
       expect.stringMatching(/^redis has no primary, and the cluster waits/),
       expect.stringMatching(/^RISKY .*LOSE the writes.* --node db2 --name redis-copy --update accepted$/),
     ]);
@@ -39,7 +41,9 @@ describe.skipIf(!requireRoot('namespaces'))('check.sh, for a database without a 
 
   it('offers no loss while all servers are stopped', () => {
     expect(explain({ copy: 'db1 current\\ndb2 old\\n', promotion: bothKnowDb1, running: '' })).toEqual([
-      expect.stringMatching(/stopped on db1 and db2\..* run: pcs resource cleanup redis-clone$/),
+      expect.stringMatching(
+        /stopped on db1 and db2\..* run: crm_resource --wait .*; pcs resource cleanup redis-clone$/,
+      ),
     ]);
   });
 

@@ -21,7 +21,7 @@ const crashLoop = {
 };
 
 /** The command of docs/guide/services.md. Pacemaker can count a start as failed if a cleanup interrupts it. */
-const cleanUp = 'crm_resource --wait; pcs resource cleanup';
+const cleanUp = 'crm_resource --wait --timeout=120; pcs resource cleanup';
 
 const leaveSlowly = inTurn(run(`touch ${slowStopFile}`), takeNodeOut);
 const printTroubledStops = "crm_mon -1 | grep -E 'pool.*Stopping|pool.stop' || :";

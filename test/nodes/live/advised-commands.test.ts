@@ -89,7 +89,7 @@ describe.skipIf(!canRunClusterTests()).each(['quorum', 'plain'])(
       const finding = /route-.* cannot start on lb1/;
       await pair.cluster.run('lb1', 'pcs node standby lb2; crm_resource --wait');
       await cause(finding, 'ip route del 198.51.100.0/24; ip route add unreachable 192.0.2.100 scope link');
-      const [command] = /pcs resource refresh .*/.exec(getFindings());
+      const [command] = /crm_resource --wait .* pcs resource refresh .*/.exec(getFindings());
       await pair.cluster.run(
         'lb1',
         `ip route del unreachable 192.0.2.100; ${command}; pcs node unstandby lb2`,

@@ -155,7 +155,7 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
       'lb1',
       `sed -i '$d' /etc/haproxy/haproxy.cfg; crm_resource --wait
       rm /run/systemd/system/haproxy.service.d/limit.conf; systemctl daemon-reload
-      systemctl reset-failed haproxy; pcs resource refresh haproxy`,
+      systemctl reset-failed haproxy; crm_resource --wait --timeout=120; pcs resource refresh haproxy`,
     );
     await waitForWebServerOn('lb1');
     await waitForRoutesAndNotifyCalls(cluster, 'lb1', 'lb2');

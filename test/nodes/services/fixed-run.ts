@@ -101,7 +101,7 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
     await event.repair?.(scene);
     // Pacemaker counts a start as failed if a cleanup interrupts it, so the manual waits first.
     if (system === 'Pacemaker' && event.failsService)
-      await cluster.run(active, 'crm_resource --wait; pcs resource cleanup');
+      await cluster.run(active, 'crm_resource --wait --timeout=120; pcs resource cleanup');
     await waitUntilWhole(system);
   });
   // After a split brain, the client may still send to the node that has given up the VIP.
