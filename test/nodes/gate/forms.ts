@@ -15,7 +15,9 @@ export interface Form {
   /** The options of kp2pcm. */
   readonly options: readonly string[];
   /** The contents of kp2pcm.yaml. */
-  readonly settings?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  readonly settings?: Readonly<Record<string, unknown>> & {
+    readonly cluster?: Readonly<Record<string, unknown>>;
+  };
   /** True if kp2pcm gets only the keepalived.conf of lb1, and writes only migrate.sh. */
   readonly usesMainCommand?: true;
   /** True if the nodes also have eth1. */
@@ -41,7 +43,7 @@ export interface Form {
 }
 
 export const hasQuorumDevice = ({ options, settings }: Form): boolean =>
-  options.includes('--quorum-device') || settings?.['cluster']?.['quorum-device'] !== undefined;
+  options.includes('--quorum-device') || settings?.cluster?.['quorum-device'] !== undefined;
 
 export const listMachines = (form: Form): readonly string[] => [
   ...listNodes(form),

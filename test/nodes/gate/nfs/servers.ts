@@ -1,5 +1,6 @@
 // The nodes of a form with a shared disk. Each has nfs-ganesha and a fence agent, and a client writes files.
 import { readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { getHarnessFilePath } from '../../../../src/cli/nodes/installed-programs.ts';
 import { waitForVipOnNode } from '../../harness/keepalived-nodes.ts';
@@ -87,7 +88,7 @@ export class NfsServers extends Pair {
     this.#writer?.writeLine(request);
     const answer = await Promise.race([
       this.#writer?.readLine(),
-      new Promise<undefined>((resolve) => setTimeout(resolve, limitMs).unref()),
+      setTimeout(limitMs, undefined, { ref: false }),
     ]);
     if (answer === undefined) throw new Error(`The client has not written for ${limitMs / 1000} s.`);
     return answer;
