@@ -1,5 +1,6 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { unusedInputFindings } from '../diagnostics/unused-input-findings.ts';
+import { isRenamedPingCheck } from '../mapping/script-services/choice/ping-checks.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { TranslateOptions } from '../plan/translate-options.ts';
@@ -31,12 +32,14 @@ export function warnOfIgnoredBystanders(
 }
 
 /** The rules that create a resource only with `--manage-services`. */
-const managedServiceRules: readonly string[] = ['managed-service', 'notified-service', 'ping-script'];
+const managedServiceRules: readonly string[] = ['managed-service', 'notified-service'];
 
 /** Reports each option that applies to nothing in this configuration. */
 export function reportOptionsWithoutEffect(plan: Plan, options: TranslateOptions): Diagnostic[] {
   const { primitives } = getResourceLookupTables(plan);
-  const replacesScript = primitives.some(({ origin }) => managedServiceRules.includes(origin.rule));
+  const replacesScript = primitives.some(
+    (primitive) => managedServiceRules.includes(primitive.origin.rule) || isRenamedPingCheck(primitive),
+  );
   const candidates = [
     {
       option: '--manage-services',

@@ -226,7 +226,7 @@ export interface CheckOffer {
   readonly check: string;
   /** The resource agent that --manage-services would use instead of the check, such as `systemd:haproxy`. */
   readonly agent: string;
-  /** The host that the check pings. Set only if the check could become an ocf:pacemaker:ping resource. */
+  /** Only in plans of 0.9.1 and earlier: the host that ocf:pacemaker:ping would have pinged. Such an offer is void. */
   readonly host?: string;
 }
 

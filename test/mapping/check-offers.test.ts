@@ -28,12 +28,7 @@ describe('the report and --manage-services agree on whether there is a resource 
       {},
       ['systemd:haproxy, found in check-hap'],
     ],
-    [
-      'a ping check (yes)',
-      useOnBothNodes(buildConfigTrackingScript('gate', '', ping)),
-      {},
-      ['ocf:pacemaker:ping of 192.0.2.1, found in check-gate'],
-    ],
+    ['a ping check (no)', useOnBothNodes(buildConfigTrackingScript('gate', '', ping)), {}, []],
     [
       'a check if kp2pcm.yaml has an unrelated service (yes)',
       useOnBothNodes(buildConfigTrackingScript('hap')),
@@ -65,7 +60,7 @@ describe('the report and --manage-services agree on whether there is a resource 
 
     const managed = planNodes(texts, { ...options, manageServices: true }).plan;
     const isAdded = managed.resources.some(({ origin }) =>
-      /^(?:managed-service|notified-service|ping-script)$/.test(origin.rule),
+      /^(?:managed-service|notified-service)$/.test(origin.rule),
     );
     expect(isAdded).toBe(offers.length > 0);
     expect(renderReportAndRunbook(managed).report.text).not.toContain(', found in check-');

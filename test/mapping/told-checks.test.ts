@@ -42,7 +42,7 @@ describe('with --manage-services, a service check', () => {
       expect(listSystemdAgents(result)).toEqual(['systemd:nginx', 'systemd:named']);
       const rules = result.agents.find(({ id }) => id === 'notify-VI_1')?.attributes['rules'];
       expect(rules).toMatch(
-        / kp_check_gate lt 1 -30 nginx service stopped -INFINITY named service started 20$/,
+        / kp_check_gate_script eq 1 -30 nginx service stopped -INFINITY named service started 20$/,
       );
       expect(result.diagnostics.filter(({ code }) => code === 'KP353')).toEqual([]);
       const orders = result.plan.orders.filter(({ second }) => second === 'notify-VI_1-clone');
@@ -70,10 +70,6 @@ describe('with --manage-services, a service check', () => {
 describe('without --manage-services', () => {
   it('the plan offers replacements for the checks even if the instance has a notify script', () => {
     const { plan } = planWithTrackedChecks('notify_fault /etc/keepalived/fault.sh', '', undefined, false);
-    expect(plan.offers?.map(({ agent }) => agent)).toEqual([
-      'systemd:nginx',
-      'ocf:pacemaker:ping',
-      'systemd:named',
-    ]);
+    expect(plan.offers?.map(({ agent }) => agent)).toEqual(['systemd:nginx', 'systemd:named']);
   });
 });

@@ -12,6 +12,7 @@ import {
 } from '../../plan/wrapped-agents.ts';
 import { countCorosyncLinks } from '../commands/commands.ts';
 import { createPlaceFormatter } from './places.ts';
+import { listOffers } from './service-offers.ts';
 
 /**
  * For each Keepalived feature that may need one of kp2pcm's own resource agents: what the agent does, and how the user
@@ -107,14 +108,13 @@ function explainWhyCustomAgentIsNeeded(
   const fastUse = profileOf(plan) === 'fast' ? getOwnProperty(fastAgentDescriptions, origin.rule) : undefined;
   if (fastUse) return { does: fastUse, without: 'Run kp2pcm with `--agents standard`.' };
   const [does, without] = getOwnProperty(agentUses, origin.rule) ?? [origin.why, 'Remove the directive.'];
-  if (offer && offer.host === undefined)
-    return { does, without: 'Define the service in kp2pcm.yaml, with `needed-by` or `follows`.' };
-  return { does, without: offer ? 'Run kp2pcm with `--manage-services`.' : without };
+  if (offer) return { does, without: 'Define the service in kp2pcm.yaml, with `needed-by` or `follows`.' };
+  return { does, without };
 }
 
 /** Lists the kp2pcm resource agents that the plan uses, each with the configuration lines that need it. */
 function listUsedKp2pcmAgents(plan: Plan) {
-  const offers = new Map(plan.offers?.map((offer) => [offer.check, offer]));
+  const offers = new Map(listOffers(plan).map((offer) => [offer.check, offer]));
   const formatPlaces = createPlaceFormatter(plan);
   const uses = getResourceLookupTables(plan)
     .primitives.filter(({ agent }) => agent.startsWith('ocf:kp2pcm:'))

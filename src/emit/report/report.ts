@@ -50,7 +50,11 @@ import { arrangePreparation } from './preparation.ts';
 import { describeMajorityRequirement, explainQuorumOfPlan, listProtectionTableRows } from './quorum.ts';
 import { describeQuorumDevice } from './quorum-device.ts';
 import { listDecisionsAboutData, listReplacedScripts } from './scripts.ts';
-import { describeCostOfOffers, listServicesThatCouldReplaceNotifyScripts } from './service-offers.ts';
+import {
+  describeCostOfOffers,
+  listOffers,
+  listServicesThatCouldReplaceNotifyScripts,
+} from './service-offers.ts';
 import { nameFeaturesOutsideStableTier } from './tiers.ts';
 import { buildWarningSections, removeWarningsFromSteps } from './warnings.ts';
 
@@ -299,10 +303,7 @@ export function listDecisionsForAdministrator(plan: Plan) {
   const offers = mustStay(plan)
     ? []
     : [
-        ...(plan.offers ?? []).map(({ check, agent, host }) => ({
-          id: check,
-          what: host === undefined ? agent : `${agent} of ${host}`,
-        })),
+        ...listOffers(plan).map(({ check, agent }) => ({ id: check, what: agent })),
         ...listServicesThatCouldReplaceNotifyScripts(plan).map(({ id, unit, group }) => ({
           id,
           what: `systemd:${unit} in ${group}`,

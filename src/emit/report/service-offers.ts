@@ -1,7 +1,7 @@
 import { listServiceNamesOfResourceAgent } from '../../keepalived/services/service-idioms.ts';
 import { findServicesControlledByNotifyScripts } from '../../mapping/script-services/choice/members-from-notify-scripts.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
-import type { Plan } from '../../plan/plan.ts';
+import type { CheckOffer, Plan } from '../../plan/plan.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import {
   costOfManagedServices,
@@ -9,6 +9,10 @@ import {
   stopsWithoutQuorum,
 } from './gain-and-cost/situation.ts';
 import { listNotifyCommands } from './notify.ts';
+
+/** Lists the checks that --manage-services would replace. A stored plan can also have ping checks, which now stay. */
+export const listOffers = ({ offers = [] }: Plan): CheckOffer[] =>
+  offers.filter(({ host }) => host === undefined);
 
 /**
  * Lists the services that are started by notify scripts, but that Pacemaker could manage directly if the user passed
@@ -22,7 +26,9 @@ export function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
     nodes: nodesWithConfig.map(({ name }) => listNotifyCommands(name, agent)),
   }));
   const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
-  const replaceableChecks = new Set(plan.offers?.map(({ check }) => primitive(check)?.attributes['name']));
+  const replaceableChecks = new Set(
+    listOffers(plan).map(({ check }) => primitive(check)?.attributes['name']),
+  );
   // Do not suggest --manage-services where it could cause a deadlock: a resource group waits for a successful check of
   // haproxy, but haproxy starts only as part of that group.
   const groupsWithRequiredCheck = plan.constraints.flatMap((rule) =>
@@ -46,9 +52,7 @@ export function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
  * and a watchdog resets such a node anyway.
  */
 export function describeCostOfOffers(plan: Plan): string {
-  const units = (plan.offers ?? []).flatMap(({ agent, host }) =>
-    host === undefined ? agent.replace(/.*:/, '') : [],
-  );
+  const units = listOffers(plan).map(({ agent }) => agent.replace(/.*:/, ''));
   if (units.length === 0 || !stopsWithoutQuorum(plan) || plan.cluster.fencing !== 'devices')
     return costOfManagedServices;
   return `${costOfManagedServices} It also stops ${joinWithAnd(shortenListOfServices(units))} on a node without quorum. With Keepalived, that never happened.`;

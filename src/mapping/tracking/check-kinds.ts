@@ -3,7 +3,6 @@ import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
 import type { VrrpScript } from '../../keepalived/node-configuration.ts';
 import { runsStandbyCommand } from '../../keepalived/scripts/line-edits.ts';
-import { recogniseServiceOrPingCheck } from '../../keepalived/services/service-idioms.ts';
 import type {
   BfdInstance,
   BfdSession,
@@ -276,54 +275,6 @@ function computeBfdDetectionTimeMs({ minRxMs, multiplier }: BfdSession): number 
   return minRxMs * multiplier;
 }
 
-/** Describes how a vrrp_script that only pings a host is translated to ocf:pacemaker:ping. */
-const pings: CheckKind<VrrpScript | TrackedProcess> = {
-  rule: 'ping-script',
-  sentence:
-    'with --manage-services, a script that only pings a host becomes a clone of ocf:pacemaker:ping; its weight becomes a location rule',
-  kind: 'script',
-  checksIn: ({ services }) => services.pings,
-  definedIn: ({ scripts }) => scripts,
-  replacesScript: true,
-  agent: ({ name, argv }, attribute) => {
-    const idiom = recogniseServiceOrPingCheck({ argv });
-    if (idiom?.kind !== 'ping') return undefined;
-    return createPingResourceDefinition(
-      idiom.host,
-      idiom.source,
-      attribute,
-      `${idiom.host} for vrrp_script ${name}`,
-    );
-  },
-  states: { up: ['eq', '1', 'gets an answer'], down: ['lt', '1', 'gets no answer'] },
-  noun: 'script',
-  outcome: ({ id }) => {
-    const approximateOutcome = {
-      fate: 'approximate' as const,
-      reason:
-        `${id} pings the host every second with three packets, and one answer is enough. ` +
-        'Its settings make it notice a failure within about 2 to 4 seconds. ' +
-        'interval, timeout, rise and fall are not used.',
-      wayOut:
-        `No action is needed unless that is too fast. In that case, \`pcs resource update ${id} ` +
-        'attempts=5 dampen=5s` sends more packets and waits longer before a change takes effect. ' +
-        'Without `--manage-services`, the script itself runs with its own timing.',
-    };
-    return {
-      ...approximateOutcome,
-      textsByKeyword: {
-        script: `${id} pings the same host.`,
-        weight: describeDefaultWeight('track_script'),
-        user: markAsUnnecessaryInPacemaker('The agent runs as root, as all resource agents do.'),
-        init_fail: markAsUnnecessaryInPacemaker(
-          'Until the first ping has a result, the node does not take the resource group from another node.',
-        ),
-      },
-      rest: approximateOutcome,
-    };
-  },
-};
-
 /**
  * Collects the scripts, interfaces, files, processes and BFD sessions that the VRRP instances track. Each of these
  * objects gets an ID for the resource that will monitor it, and a name for the node attribute that will hold its state.
@@ -445,7 +396,6 @@ export const trackRules: readonly Rule[] = [
       ),
     },
   ]),
-  createHealthCheckTranslator(pings),
 ];
 
 /**
@@ -507,9 +457,7 @@ export const waitForFirstCheckResults: Rule<PlacementContext> = {
   sentence:
     'until all its checks have reported, a node that has just started does not take a resource group from another node',
   translateToPacemaker({ checks, services, constraints, groups }) {
-    const agents = [...Object.values(checks), services.pings, services.unitTests]
-      .flat()
-      .flatMap(({ variants }) => variants);
+    const agents = [...Object.values(checks), services.unitTests].flat().flatMap(({ variants }) => variants);
     const attributesOnNodes = new Set(
       agents.flatMap(({ attribute, nodes }) => nodes.map((node) => `${node} ${attribute}`)),
     );

@@ -251,7 +251,7 @@ export interface CheckKind<One extends Definition = Definition> {
    * check has different settings on two nodes.
    */
   readonly keyword?: string;
-  /** True for a ping or a test of a unit that takes the place of a track script. */
+  /** True for a test of a unit that takes the place of a track script. */
   readonly replacesScript?: true;
   /**
    * True if the check's resource agent runs only on nodes where a VRRP instance tracks the check. If absent, the agent

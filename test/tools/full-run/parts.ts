@@ -22,7 +22,7 @@ const tool = (words: string): string[] => ['npm', 'run', '--silent', 'tool', '--
 const lastReleaseWithVisibleCommands = 'cf3738d1';
 /** The commit of kp2pcm 0.9.0, which hid Pacemaker's drop-in of a managed unit behind its own. */
 const lastReleaseWithHiddenDropIn = 'e22d5701';
-/** The commit of kp2pcm 0.9.1, whose agents could not recover from a killed monitor. */
+/** The commit of kp2pcm 0.9.1, whose agents could not recover from a killed monitor. It also replaced ping checks. */
 const lastReleaseWithoutRecovery = '5d759954';
 /** The commit of kp2pcm 0.5.0, the first release that made clusters with data. */
 const firstReleaseWithData = '877f7065';
@@ -176,6 +176,14 @@ export function listParts(seed: number): Part[] {
         'test/tools/with-release.sh',
         lastReleaseWithVisibleCommands,
         ...vitest('test/nodes/live/process-check.test.ts'),
+      ],
+    ],
+    [
+      'live/update-of-ping-check',
+      [
+        'test/tools/with-release.sh',
+        lastReleaseWithoutRecovery,
+        ...vitest('test/nodes/live/ping-check.test.ts'),
       ],
     ],
     ['kernel/drbd', tool('prove:data drbd --events break,reboot-primary')],

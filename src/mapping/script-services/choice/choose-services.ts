@@ -26,6 +26,7 @@ import {
   findServiceCommandsInNotifyScripts,
   replaceNotifyScriptsWithResources,
 } from './members-from-notify-scripts.ts';
+import { renamePingChecks } from './ping-checks.ts';
 import { settleNotifyScripts } from './replaced-notify-scripts.ts';
 import { listStoppedChecksOfCluster } from './stopped-checks-of-cluster.ts';
 import { judgeMountAndNfsScripts } from './storage-scripts.ts';
@@ -118,14 +119,12 @@ export function replaceScriptsWithClusterServices(
   const serviceChecks = matchChecksToServices(analysedChecks, findFinalServices, notifiedGroupIds);
   const findGroupsByRole = indexGroupsByKeepalivedCheck(serviceChecks);
   const replacedChecks = analysedChecks.filter((check) => isCheckFullyReplaced(check, findGroupsByRole));
-  const pings = idGenerator
-    ? analysedChecks.filter((check) => check.idiom?.kind === 'ping' && !replacedChecks.includes(check))
-    : [];
   const unitTests = idGenerator ? listUnitTests(clones, clonesBesideChecks, idGenerator) : [];
   const tested = unitTests.filter(({ isBesideScript }) => !isBesideScript);
-  const replacedCheckKeys = new Set([...replacedChecks, ...pings, ...tested].map(buildTrackedObjectKey));
+  const replacedCheckKeys = new Set([...replacedChecks, ...tested].map(buildTrackedObjectKey));
+  const checks = removeRedundantHealthChecks(allChecks, replacedCheckKeys, findGroupsByRole);
   return {
-    checks: removeRedundantHealthChecks(allChecks, replacedCheckKeys, findGroupsByRole),
+    checks: idGenerator ? renamePingChecks(checks, analysedChecks, idGenerator) : checks,
     services: {
       /** The services in kp2pcm.yaml, and the services that --manage-services has found. */
       all: [
@@ -143,7 +142,6 @@ export function replaceScriptsWithClusterServices(
       keptChecks: keptChecks.filter((check) => !replacedCheckKeys.has(buildTrackedObjectKey(check))),
       waitingFor,
       unitTests,
-      pings: pings.map(mergePingCheckAcrossNodes),
       /** The Keepalived checks that no longer run because a resource replaces them, such as `script chk_nginx`. */
       replacedCheckKeys,
       /** The notify scripts that no longer run, because a cluster resource replaces them. */
@@ -166,22 +164,6 @@ function indexGroupsByKeepalivedCheck(checkServiceMatches: readonly CheckService
 }
 
 /**
- * Merges the nodes' definitions of a vrrp_script that pings a host, so that one ocf:pacemaker:ping resource serves all
- * nodes. The definitions are merged even if their intervals differ. Separate ping resources would have to write the
- * same node attribute, which pcs refuses.
- */
-function mergePingCheckAcrossNodes({
-  check,
-  nodes,
-  definitions: directives,
-}: AnalysedCheck): AnalysedCheck['check'] {
-  return {
-    ...check,
-    variants: check.variants.slice(0, 1).map((variant) => ({ ...variant, nodes, directives })),
-  };
-}
-
-/**
  * Lists the checks for which --manage-services would add a resource, each with its agent. The plan is not changed.
  */
 export function findChecksReplaceableByAgents(allChecks: Checks, input: ServiceDecisionInput): CheckOffer[] {
@@ -195,14 +177,11 @@ export function findChecksReplaceableByAgents(allChecks: Checks, input: ServiceD
       .filter(({ service, role }) => service.found && role !== 'distant')
       .map(buildTrackedObjectKey),
   );
-  const replaceableChecks = analysedChecks.filter(
-    (check) => replaced.has(buildTrackedObjectKey(check)) || check.idiom?.kind === 'ping',
-  );
-  return replaceableChecks.flatMap(({ check, idiom }) =>
-    check.variants.flatMap(({ id }) => {
-      if (!idiom) return [];
-      if (idiom.kind === 'ping') return [{ check: id, agent: 'ocf:pacemaker:ping', host: idiom.host }];
-      return isUnitOfNode(idiom.unit) ? [] : [{ check: id, agent: `systemd:${idiom.unit}` }];
-    }),
-  );
+  return analysedChecks
+    .filter((check) => replaced.has(buildTrackedObjectKey(check)))
+    .flatMap(({ check, idiom }) =>
+      idiom && idiom.kind !== 'ping' && !isUnitOfNode(idiom.unit)
+        ? check.variants.map(({ id }) => ({ check: id, agent: `systemd:${idiom.unit}` }))
+        : [],
+    );
 }

@@ -109,7 +109,7 @@ function listReplacedScripts({ cluster, services }: RuleContext): ReplacedScript
     .filter(({ name }) => services.replacedCheckKeys.has(`script ${name}`))
     .map(({ name, argv, directive }) => {
       const names = servicesByCheck.get(`script ${name}`)?.map(({ service }) => service.name.value);
-      return describe(`vrrp_script ${name}`, argv, directive, names ?? ['ocf:pacemaker:ping']);
+      return describe(`vrrp_script ${name}`, argv, directive, names ?? []);
     });
   const notifyScripts = [
     ...services.notifyCommands.flatMap(({ script, group, service, isRedundant }) =>

@@ -1,0 +1,32 @@
+// Up to 0.9.1, --manage-services replaced a ping check with ocf:pacemaker:ping. That agent writes 1 for success, and a
+// script's agent writes 1 for a failure. With the old names, an update would read the old result as a failure, and
+// stop the VIPs. So with this option, a ping check has names that no earlier release has used.
+
+import { attributePrefixes, type ElementIds } from '../../../plan/element-ids.ts';
+import type { Primitive } from '../../../plan/plan.ts';
+import type { Checks } from '../../model/tracking.ts';
+import type { AnalysedCheck } from './check-targets.ts';
+
+const suffix = 'script';
+
+export const isRenamedPingCheck = ({ id, agent }: Primitive): boolean =>
+  agent === 'ocf:kp2pcm:track-script' && id.endsWith(`-${suffix}`);
+
+export function renamePingChecks(
+  checks: Checks,
+  analysed: readonly AnalysedCheck[],
+  ids: ElementIds,
+): Checks {
+  const names = new Set(analysed.flatMap(({ name, idiom }) => (idiom?.kind === 'ping' ? name : [])));
+  const scripts = checks.scripts.map((check) => {
+    if (!names.has(check.name)) return check;
+    const attribute = ids.reserveUniqueNodeAttributeName(attributePrefixes.script, `${check.name}_${suffix}`);
+    const variants = check.variants.map((variant) => ({
+      ...variant,
+      attribute,
+      id: ids.reserveId(`${variant.id}-${suffix}`),
+    }));
+    return { ...check, variants };
+  });
+  return { ...checks, scripts };
+}
