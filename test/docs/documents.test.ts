@@ -18,6 +18,7 @@ import { cases, runCliOnFixture } from '../fixtures.ts';
 import { renderDiffSizeTable } from '../tools/quiet-diffs.ts';
 import { getFixturePlan, getFixturePlans } from './fixture-plans.ts';
 import { renderPlainSizeTable } from './plain-sizes.ts';
+import { featuresByGuidePage, generateTierSection } from './tier-sentences.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const readRepositoryFile = (path: string) => readFileSync(`${root}${path}`, 'utf8');
@@ -78,9 +79,19 @@ const blockGeneratorsByPage: Readonly<Record<string, () => Blocks | Promise<Bloc
   'docs/reference/usage.md': async () => ({ help: await renderHelpAsCodeBlock() }),
 };
 
+/** examples.test.ts writes all blocks of these pages, because two tests must not write the same file. */
+const pagesWithExamples = ['changes.md', 'migration.md'];
+
+const pagesWithBlocks = new Set([
+  ...Object.keys(blockGeneratorsByPage),
+  ...Object.keys(featuresByGuidePage)
+    .filter((name) => !pagesWithExamples.includes(name))
+    .map((name) => `docs/guide/${name}`),
+]);
+
 describe('the generated parts of the documents', () => {
-  it.each(Object.keys(blockGeneratorsByPage))('%s is what `npm run docs` would write', async (path) => {
-    const blocks = (await blockGeneratorsByPage[path]?.()) ?? {};
+  it.each([...pagesWithBlocks])('%s is what `npm run docs` would write', async (path) => {
+    const blocks = { ...(await blockGeneratorsByPage[path]?.()), ...generateTierSection(path) };
     await expect(fillMarkedBlocks(readRepositoryFile(path), blocks)).toMatchFileSnapshot(`${root}${path}`);
   });
 });

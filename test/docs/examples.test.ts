@@ -5,6 +5,7 @@ import { fillMarkedBlocks } from '../../docs/generate/marked-blocks.ts';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
 import { renderCutover, renderDowntimeTable, renderSizeTable, renderTierTable } from './readme-tables.ts';
+import { generateTierSection } from './tier-sentences.ts';
 
 // These tests run the examples of the manual with the configurations that the pages show.
 
@@ -53,6 +54,7 @@ const readSideOfExample = (index: number): string =>
 
 async function expectPageToShowOutput(path: string, name: string, output: string): Promise<void> {
   const filled = fillMarkedBlocks(readRepositoryFile(path), {
+    ...generateTierSection(path),
     [name]: `\`\`\`\n${output.trimEnd()}\n\`\`\``,
   });
   await expect(filled).toMatchFileSnapshot(`${root}${path}`);
