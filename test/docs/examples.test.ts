@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { fillMarkedBlocks } from '../../docs/generate/marked-blocks.ts';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
-import { renderCutover, renderDowntimeTable, renderSizeTable, renderTierTable } from './readme-tables.ts';
+import { renderDowntimeTable, renderSizeTable, renderTierTable } from './readme-tables.ts';
 import { generateTierSection } from './tier-sentences.ts';
 
 // These tests run the examples of the manual with the configurations that the pages show.
@@ -75,22 +75,50 @@ it('the pcs commands in the README are those that kp2pcm generates for its examp
   expect(splitCommands(stdout)).toEqual(expect.arrayContaining(shown));
 });
 
-it('the README has the real cutover, tiers and sizes of the files, and the recorded downtimes', async () => {
-  workplace.write({ 'keepalived.conf': readSideOfExample(0) });
-  const full = await workplace.kp2pcm(['keepalived.conf']);
-  for (const node of ['lb1', 'lb2']) {
-    const text = readRepositoryFile(`fixtures/start/haproxy-pair/${node}.conf`);
-    workplace.write({ [`${node}/etc/keepalived/keepalived.conf`]: text });
-  }
-  expect(readRepositoryFile('README.md')).toContain(`kp2pcm ${translation.join(' ')}\n`);
-  await workplace.kp2pcm(translation);
+/** Runs the README's translation for production. */
+async function translateAsInReadme(): Promise<void> {
+  const [, words = ''] = /^kp2pcm (--quorum-device .+)$/m.exec(readRepositoryFile('README.md')) ?? [];
+  expect((await workplace.kp2pcm(words.split(' '))).exitCode).toBe(0);
+}
+
+/** Makes the edit that the README's example of a pull request describes, and returns the output of its command. */
+async function compareAsInReadme(): Promise<string> {
+  const example = /set `(state BACKUP)` and `(\w+)` in both .* run `kp2pcm (diff .+?)`/;
+  const [, state, keyword, words = ''] = example.exec(readRepositoryFile('README.md')) ?? [];
+  writeMasterAndBackupConfigs(readSideOfExample(0).replace('state MASTER', `${state}\n${keyword}`));
+  const { exitCode, stdout } = await workplace.kp2pcm(words.split(' '));
+  expect(exitCode).toBe(1);
+  return stdout;
+}
+
+it('the README has the real diff, tiers and sizes of the files, and the recorded downtimes', async () => {
+  writeMasterAndBackupConfigs(readSideOfExample(0));
+  await translateAsInReadme();
+  const diff = await compareAsInReadme();
+  const samples = ['lb1', 'lb2'].map((node) => `${root}fixtures/start/haproxy-pair/${node}.conf`);
+  await workplace.kp2pcm(['-o', 'sample/', ...samples]);
   const filled = fillMarkedBlocks(readRepositoryFile('README.md'), {
-    cutover: renderCutover(full.stdout),
+    diff: `\`\`\`text\n${diff.trimEnd()}\n\`\`\``,
     tiers: renderTierTable(),
-    sizes: renderSizeTable((path) => readFileSync(workplace.path(path), 'utf8')),
+    sizes: renderSizeTable((name) => readFileSync(workplace.path('sample', name), 'utf8')),
     downtime: renderDowntimeTable(),
   });
   await expect(filled).toMatchFileSnapshot(`${root}README.md`);
+});
+
+it('the kp2pcm commands of the README succeed in their order', async () => {
+  writeMasterAndBackupConfigs(readSideOfExample(0));
+  // The live tests run `collect`, `run` and `rehearse`, which need nodes.
+  const commands = [...readRepositoryFile('README.md').matchAll(/(?<=^|`)kp2pcm ([^>#`\n]+)/gm)]
+    .map(([, words = '']) => words.trim())
+    .filter((command) => !/^(?:collect|run|migrates|has) /.test(command));
+  expect(commands.map((command) => command.split(' ')[0])).toEqual(
+    expect.arrayContaining(['keepalived.conf', '--emit', '--quorum-device', 'diff', 'regenerate', 'page']),
+  );
+  for (const command of commands) {
+    const { exitCode } = await workplace.kp2pcm(command.split(' '));
+    expect({ command, exitCode }).toEqual({ command, exitCode: 0 });
+  }
 });
 
 it('docs/reference/scripts.md gives the size of the fixed code to within a tenth', () => {

@@ -8,36 +8,21 @@ const formatRounded = (value: number): string =>
 
 const countLines = (text: string): number => text.split('\n').length - 1;
 
-/** Returns the table of file sizes. `readOutput` reads from the output directory `migration`. */
-export function renderSizeTable(readOutput: (path: string) => string): string {
-  const renderRow = (label: string, path: string, contents: string): string[] => {
-    const text = readOutput(path);
+/** Returns the table of file sizes. `readOutput` reads a file of an output directory. */
+export function renderSizeTable(readOutput: (name: string) => string): string {
+  const renderRow = (label: string, contents: string): string[] => {
+    const text = readOutput(label.replaceAll('*', ''));
     const sizes = [countLines(text), Buffer.byteLength(text) / 1000];
     return [label, ...sizes.map(formatRounded), contents];
   };
   return renderMarkdownTable(
     ['File', 'Lines', 'KB', 'Contents'],
     [
-      renderRow(
-        '**MIGRATION.md**',
-        'migration/MIGRATION.md',
-        'The verdict, your decisions, the layout and the downtime',
-      ),
-      renderRow(
-        '**migrate-plan.txt**',
-        'migration/migrate-plan.txt',
-        'The first page of migrate.sh, with the pcs commands',
-      ),
-      renderRow('migrate.sh', 'migration/migrate.sh', 'That page, and the fixed code of kp2pcm'),
+      renderRow('**MIGRATION.md**', 'The verdict, your decisions, the layout and the downtime'),
+      renderRow('**migrate-plan.txt**', 'The first page of migrate.sh, with the pcs commands'),
+      renderRow('migrate.sh', 'That page, and the fixed code of kp2pcm'),
     ],
   );
-}
-
-/** Returns the step "cutover" from the first page of a migrate.sh. */
-export function renderCutover(script: string): string {
-  const [lines] = /^# 6\. cutover.*?(?=^# 7\.)/ms.exec(script) ?? [];
-  if (!lines) throw new Error('the script lists no cutover');
-  return `\`\`\`text\n${lines}\`\`\``;
 }
 
 export function renderTierTable(): string {
