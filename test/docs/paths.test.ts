@@ -18,7 +18,7 @@ it('the source and the templates name only pages that exist', () => {
   expect([...paths].filter((path) => !existsSync(new URL(path, root)))).toEqual([]);
 });
 
-it.each(['CONTRIBUTING.md', 'docs/design/architecture.md'])(
+it.each(['CONTRIBUTING.md', 'docs/design/architecture.md', 'docs/design/proofs.md'])(
   '%s names only source files that exist',
   (page) => {
     const text = readFileSync(new URL(page, root), 'utf8');
