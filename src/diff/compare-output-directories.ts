@@ -11,7 +11,12 @@ import { listOpenWarnings } from './open-warnings.ts';
 import { describeLoadBalancing } from './real-server-changes.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
 import { reportChangedManualSteps, rewordOldPlanMessagesToMatchNewPlan } from './rewording.ts';
-import { describeCodeChanges, isSameKp2pcmBuild, type WrittenFiles } from './script-changes.ts';
+import {
+  describeCodeChanges,
+  describeRestartDropIn,
+  isSameKp2pcmBuild,
+  type WrittenFiles,
+} from './script-changes.ts';
 import { describeNewInexactTranslations, summarizeChanges } from './summary.ts';
 import { describeChangedFaults, describeVerdictChanges, needsDecision } from './verdict-changes.ts';
 
@@ -36,6 +41,7 @@ export function compareBundles(before: Compared, after: Compared): Comparison {
   const changes = planComparison?.changes ?? [];
   const code = [
     ...(artefacts.length > 0 ? describeCodeChanges(before, after, changes, changedScripts.length > 0) : []),
+    ...(after.plan ? describeRestartDropIn(before, after, after.plan) : []),
     ...(before.plan && rewordedOldPlan ? reportChangedManualSteps(before.plan, rewordedOldPlan) : []),
   ];
   const verdictChanges = plans ? describeVerdictChanges(...plans) : [];

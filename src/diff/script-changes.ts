@@ -1,5 +1,7 @@
 import { areFromDifferentBuilds } from '../earlier-releases/script-headers.ts';
 import { type BuildIdentity, formatVersionWithChecksum } from '../emit/build-identity.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
+import type { Plan } from '../plan/plan.ts';
 import { joinWithAnd } from '../text/phrases.ts';
 import type { ComparedArtefact, PlanChange } from './compare-plans.ts';
 
@@ -50,10 +52,7 @@ export function describeCodeChanges(
           removeComments(selectComparedCode(script.after)),
     )
     .map(({ name }) => name);
-  const agents = changes.flatMap(({ area, kind, name }) => {
-    const agent = /\/(?:resource\.d\/kp2pcm\/|alerts\/kp2pcm-)([^/]+)$/.exec(name)?.[1];
-    return area === 'file' && kind === 'changed' && agent !== undefined ? agent : [];
-  });
+  const agents = changes.flatMap((change) => findChangedAgent(change) ?? []);
   return [
     ...describeKp2pcmVersionChange(before, after, scripts),
     ...(changed.length > 0 ? [`Script code has changed in ${joinWithAnd(changed)}.`] : []),
@@ -62,6 +61,29 @@ export function describeCodeChanges(
       : []),
     ...describeOwnAddressService(before, after),
   ];
+}
+
+/** Returns the name of the agent whose code a change replaces, or undefined for any other change. */
+export function findChangedAgent({ area, kind, name }: PlanChange): string | undefined {
+  if (area !== 'file' || kind !== 'changed') return undefined;
+  return /\/(?:resource\.d\/kp2pcm\/|alerts\/kp2pcm-)([^/]+)$/.exec(name)?.[1];
+}
+
+/**
+ * Announces the drop-in that an upgrade from 0.9.0 or earlier adds to managed units. It is no file of the plan, because
+ * migrate.sh derives it from the unit on each node.
+ */
+export function describeRestartDropIn(before: WrittenFiles, after: WrittenFiles, plan: Plan): string[] {
+  const name = '51-kp2pcm.conf';
+  const isNew = findChangedScripts(before, after).some(
+    (script) => script.name === 'migrate.sh' && !script.before.includes(name) && script.after.includes(name),
+  );
+  const hasUnits = getResourceLookupTables(plan).services.some(({ agent }) => agent.startsWith('systemd:'));
+  return isNew && hasUnits && !isSameKp2pcmBuild(before.build, after.build)
+    ? [
+        `migrate.sh adds /etc/systemd/system/UNIT.service.d/${name} to each managed unit that has Restart=. That file keeps the setting.`,
+      ]
+    : [];
 }
 
 /** Returns the program of kp2pcm-own-address.service. It is no file of the plan, because it is the same for all plans. */

@@ -16,6 +16,7 @@ import type { PlanChange } from './compare-plans.ts';
 import { describeChangedProtection } from './protection-changes.ts';
 import { describeChangedRealServers } from './real-server-changes.ts';
 import { describeChangedReplication } from './replication-changes.ts';
+import { findChangedAgent } from './script-changes.ts';
 
 /** Where a resource group moves when its active node fails, or when a check fails on that node. */
 interface Failover {
@@ -410,7 +411,9 @@ function describeResourceAndFileChanges(before: Plan, after: Plan, changes: read
       (kind !== 'changed' || fields.every(({ field }) => vipAddressParameters.includes(field))));
   const rest = changes.filter(
     (change) =>
-      otherChangeAreas.includes(change.area) && !(change.area === 'resource' && isAlreadyDescribed(change)),
+      otherChangeAreas.includes(change.area) &&
+      findChangedAgent(change) === undefined &&
+      !(change.area === 'resource' && isAlreadyDescribed(change)),
   );
   return (['added', 'removed', 'changed'] as const).flatMap((kind) => {
     const names = rest.filter((change) => change.kind === kind).map(({ area, name }) => `${area} ${name}`);

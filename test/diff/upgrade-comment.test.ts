@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { type Compared, compareBundles } from '../../src/diff/compare-output-directories.ts';
 import { describeLostFailovers } from '../../src/diff/lost-failovers.ts';
+import { renderMarkdown } from '../../src/diff/render.ts';
 import { renderRecursiveDiffAsMarkdown } from '../../src/diff/render-trees.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { thisBuild } from '../../src/emit/build-identity.ts';
@@ -95,4 +96,27 @@ it('a removed check or failback is a loss, but a renamed or replaced check is no
   };
   for (const instance of [track('one'), byProcess])
     expect(describeLostFailovers(planPair(instance), planPair(instance, { companion }))).toEqual([]);
+});
+
+it('an upgrade names a changed agent once', () => {
+  const { now, v9 } = writeReleases({ lines: 'notify_master /opt/run.sh' });
+  const files = now.plan.files.map((file) => ({ ...file, content: `${file.content}true\n` }));
+  const comment = renderMarkdown(compareBundles({ ...v9, plan: { ...now.plan, files } }, now));
+  expect(comment).toMatch(/The code of the agents? .*notify.* has changed/);
+  expect(comment).not.toContain('Also changed');
+});
+
+it('an upgrade names the drop-in that keeps Restart= of a managed unit, if it is new', () => {
+  const companion = parseCompanion('services: {web: {agent: "systemd:haproxy", follows: VI_1}}');
+  const { now, v9 } = writeReleases({}, { companion });
+  const removeDropIn = (files: Compared): Compared => ({
+    ...files,
+    artefacts: files.artefacts.map((file) => ({ ...file, text: file.text.replaceAll('51-kp2pcm', 'other') })),
+  });
+  const upgrades = [
+    describeUpgrade(removeDropIn(v9), now),
+    describeUpgrade(v9, now),
+    describeUpgrade(removeDropIn(pair.v9), pair.now),
+  ];
+  expect(upgrades.map((text) => /adds \S+51-kp2pcm\.conf/.test(text))).toEqual([true, false, false]);
 });
