@@ -47,6 +47,13 @@ describe('after migrate.sh, the terminal', () => {
     expect(plain.stdout).toContain(`usage: bash $0 ${/bash migrate.sh (.*) \(/.exec(plain.stderr)?.[1]}"`);
   });
 
+  it.each(['', '--plain '])('names the option that prints the rollback script (%j)', async (form) => {
+    const [option] = /--emit rollback/.exec((await run(`${form}keepalived.conf`)).stderr) ?? [];
+    expect((await run(`${form}${option} keepalived.conf`)).stdout).toMatch(
+      /^#!.*\n# Gives .* back to Keepalived/,
+    );
+  });
+
   it('puts an open risk before the run', async () => {
     write({
       'keepalived.conf': buildSampleKeepalivedConf(

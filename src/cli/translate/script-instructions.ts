@@ -7,7 +7,7 @@ import type { CommandResult } from '../session.ts';
 
 /**
  * Returns the lines that follow a migrate.sh on standard output. A new user reads them first, so they have only the
- * verdict and one next step. The report has the reasons.
+ * verdict, the way to the rollback and one next step. The report has the reasons.
  */
 export function explainPrintedScript(script: string, plan: Plan): string {
   const { level, text, provisional, advice } = judgePlan(plan);
@@ -17,6 +17,7 @@ export function explainPrintedScript(script: string, plan: Plan): string {
     `Verdict: ${text}.`,
     ...(provisional ? [`This is provisional: kp2pcm has not read ${nameUnseenInput(plan)}.`] : []),
     `The report (--emit report) has the gains and costs${advised}.`,
+    ...(level === 'stay' ? [] : ['To archive the rollback script, use --emit rollback.']),
     `Next: ${level === 'stay' ? 'read the report. Do not run the script.' : chooseNextStep(script, plan)}`,
     '',
   ].join('\n');
