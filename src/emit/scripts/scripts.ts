@@ -1,10 +1,8 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import type { PartName } from '../../../templates/scripts/index.ts';
 import type { Plan, PlanFile } from '../../plan/plan.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
 import { formatTerminalSafeJson } from '../../shell/quote-text.ts';
-import { wrapText } from '../../text/wrap-text.ts';
 import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
 import { type Artefact, type ScriptName, scriptNames } from '../output-files.ts';
 import { renderTemplate } from '../render.ts';
@@ -15,8 +13,9 @@ import {
   renderScriptPart,
   type Script,
 } from './embedded-scripts.ts';
+import { formatListOfParts, type ListedPart } from './list-of-parts.ts';
 import { collectValuesForScriptHeader } from './page.ts';
-import { isAgentFile, selectPartsOfScript } from './parts.ts';
+import { isAgentFile, selectPartsOfScript, selectPartsWithPurposes } from './parts.ts';
 
 /**
  * The name of the checksum file in the output directory. `sha256sum -c kp2pcm.sha256` shows which generated files were
@@ -59,38 +58,39 @@ export function renderMigrationScripts(
   const embeddedScripts = new Map<ScriptName, Script>(
     embeddedNames.map((name) => [
       name,
-      assembleShellScript(name, headerData, selectPartsOfScript(plan, name)),
+      assembleShellScript(name, headerData, selectPartsWithPurposes(plan, name)),
     ]),
   );
   return names.map((name) => {
-    const parts = selectPartsOfScript(plan, name);
     const generatedParts =
-      name === 'migrate.sh' ? renderEmbeddedAgentsAndScripts(plan, parts, [...embeddedScripts.values()]) : [];
-    const script = embeddedScripts.get(name) ?? assembleShellScript(name, headerData, parts, generatedParts);
+      name === 'migrate.sh' ? renderEmbeddedAgentsAndScripts(plan, [...embeddedScripts.values()]) : [];
+    const script =
+      embeddedScripts.get(name) ??
+      assembleShellScript(name, headerData, selectPartsWithPurposes(plan, name), generatedParts);
     return { name, text: script.header + script.fixed, executable: true };
   });
 }
 
-/** A part of a generated script. `titles` are its entries in the table of contents at the top of the script. */
+/** A part of a generated script. `entries` stand for it in the list of parts above the fixed code. */
 interface GeneratedPart {
-  readonly titles: readonly string[];
+  readonly entries: readonly ListedPart[];
   readonly text: string;
 }
 
 function assembleShellScript(
   name: ScriptName,
   page: ReturnType<typeof collectValuesForScriptHeader>,
-  parts: readonly PartName[],
+  selected: readonly ListedPart[],
   generatedParts: readonly GeneratedPart[] = [],
 ): Script {
+  const parts = selected.map((part) => part.name);
   const fixed = [...parts.map(renderScriptPart), ...generatedParts.map(({ text }) => text), lastLines].join(
     '',
   );
-  const titles = [...parts, ...generatedParts.flatMap((part) => part.titles)];
   const view = {
     ...page,
     version: formatVersionWithChecksum(thisBuild),
-    parts: wrapText(titles.join(', '), 112),
+    parts: formatListOfParts(name, [...selected, ...generatedParts.flatMap(({ entries }) => entries)]),
     sum: computeChecksumWithCache(fixed),
   };
   return { name, header: renderTemplate(name, view), parts, fixed };
@@ -100,21 +100,22 @@ function assembleShellScript(
  * Returns the parts that only migrate.sh has: the embedded resource agents, and the embedded rollback.sh and
  * check.sh.
  */
-function renderEmbeddedAgentsAndScripts(
-  plan: Plan,
-  parts: readonly PartName[],
-  embeddedScripts: readonly Script[],
-): GeneratedPart[] {
+function renderEmbeddedAgentsAndScripts(plan: Plan, embeddedScripts: readonly Script[]): GeneratedPart[] {
+  const parts = selectPartsOfScript(plan, 'migrate.sh');
   const agents = plan.files.filter(isAgentFile);
-  const titles = agents.map(({ path }) => `agent ${path.split('/').at(-1)}`);
+  const names = agents.map(({ path }) => path.split('/').at(-1));
+  const agentPart: GeneratedPart = {
+    entries: [{ name: `agents (${names.join(', ')})`, for: 'installed' }],
+    text: formatScriptPart('agents', renderInstallAgentsFunction(agents)),
+  };
   return [
-    ...(agents.length > 0
-      ? [{ titles, text: formatScriptPart('agents', renderInstallAgentsFunction(agents)) }]
-      : []),
-    ...embeddedScripts.map((script) => ({
-      titles: [`text of ${script.name}`],
-      text: renderHelperScriptForEmbedding(script, parts),
-    })),
+    ...(agents.length > 0 ? [agentPart] : []),
+    ...embeddedScripts.map(
+      (script): GeneratedPart => ({
+        entries: [{ name: `text of ${script.name}`, for: 'scripts' }],
+        text: renderHelperScriptForEmbedding(script, parts),
+      }),
+    ),
   ];
 }
 
