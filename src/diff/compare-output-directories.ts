@@ -1,6 +1,7 @@
 import { listLossesOfAvailability } from '../emit/report/gain-and-cost/costs.ts';
 import { chooseFirstStep, judgePlan } from '../emit/report/gain-and-cost/verdict.ts';
 import { listOpenTasks } from '../emit/report/open-tasks.ts';
+import { nameFeaturesOutsideStableTier } from '../emit/report/tiers.ts';
 import type { Plan } from '../plan/plan.ts';
 import { describeVipChanges } from './address-changes.ts';
 import { describeChangedScripts, listStepsAfterMerge } from './after-merge.ts';
@@ -75,13 +76,14 @@ export function assessPlan(
   mayBeReworded = false,
 ): Pick<
   Comparison,
-  'verdict' | 'needsDecision' | 'firstStep' | 'costs' | 'tasks' | 'warnings' | 'loadBalancing'
+  'verdict' | 'needsDecision' | 'firstStep' | 'costs' | 'testing' | 'tasks' | 'warnings' | 'loadBalancing'
 > {
   const verdict = judgePlan(plan);
   const warnings = listOpenWarnings(plan, earlierPlan, mayBeReworded);
   const loadBalancing = describeLoadBalancing(plan);
   const firstStep = earlierPlan ? undefined : chooseFirstStep(plan);
   const costs = earlierPlan ? [] : listLossesOfAvailability(plan).map(({ text }) => text);
+  const testing = earlierPlan ? '' : nameFeaturesOutsideStableTier(plan).replaceAll('`', '');
   // The first pull request had the other tasks, and kp2pcm cannot see which of them are done.
   const known = new Set((earlierPlan ? listOpenTasks(earlierPlan) : []).map(({ title }) => title));
   const tasks = listOpenTasks(plan).filter(({ title }) => !known.has(title));
@@ -90,6 +92,7 @@ export function assessPlan(
     ...(needsDecision(verdict, earlierPlan) && { needsDecision: true }),
     ...(firstStep !== undefined && { firstStep }),
     ...(costs.length > 0 && { costs }),
+    ...(testing !== '' && { testing }),
     ...(tasks.length > 0 && { tasks }),
     ...(warnings.length > 0 && { warnings }),
     ...(loadBalancing !== undefined && { loadBalancing }),

@@ -35,6 +35,8 @@ export interface Comparison {
   readonly firstStep?: string;
   /** Sentences about the events that cause more downtime than with Keepalived. Absent if there is an earlier plan. */
   readonly costs?: readonly string[];
+  /** Sentences that name the features outside the stable tier. Absent if there is an earlier plan. */
+  readonly testing?: string;
   /** The tasks of the new version's report, without its warnings and without the tasks that the earlier plan had too. */
   readonly tasks?: readonly OpenTask[];
   /** The warnings of the new version that kp2pcm.yaml does not accept. */
@@ -263,14 +265,21 @@ export function renderVerdict(comparison: Comparison, characters: number): strin
   return text.length + advice.length <= characters ? text + advice : text;
 }
 
-/** Returns what a reviewer needs beside the headline: the unread input, the risks, the first step and the costs. */
-export function explainHeadline({ verdict, needsDecision, firstStep, costs = [] }: Comparison): string[] {
+/** Returns what a reviewer needs beside the headline: the unread input, risks, tiers, first step and costs. */
+export function explainHeadline({
+  verdict,
+  needsDecision,
+  testing,
+  firstStep,
+  costs = [],
+}: Comparison): string[] {
   const { provisional, risks = [] } = verdict ?? {};
   return [
     ...(needsDecision && provisional !== undefined ? [`This verdict is provisional. ${provisional}`] : []),
     ...risks.map(
       ({ code, text, accepted }) => `${accepted === undefined ? 'Risk' : 'Accepted risk'} (${code}): ${text}`,
     ),
+    ...(testing === undefined ? [] : [testing]),
     ...(firstStep === undefined ? [] : [`First ${firstStep}.`]),
     ...costs.map((cost) => `Cost: ${cost}`),
   ].map(escapeToSingleLine);

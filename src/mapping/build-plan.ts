@@ -19,6 +19,7 @@ import type {
   PlanNode,
   Resource,
 } from '../plan/plan.ts';
+import { listUntestedSystems } from '../plan/tested-systems.ts';
 import type { TranslateOptions } from '../plan/translate-options.ts';
 import { prepareMembersForFailures } from './addresses/failing-members.ts';
 import { setAllowMigrateOnGroupMembers } from './addresses/migration.ts';
@@ -245,6 +246,7 @@ function assemblePlan(
     secrets: collectFromTranslationResults(ruleResults, 'secrets'),
     ...(scripts.length > 0 && { scripts }),
     ...describeGivenFiles(cluster),
+    ...describeSystems(cluster),
     ...(context.standbys.forPlan && { keepalivedStops: context.standbys.forPlan }),
     ...(replacedScripts.length > 0 && { replacedScripts }),
     ...(dataScripts.length > 0 && { dataScripts }),
@@ -269,6 +271,13 @@ function describeGivenFiles({
     unreadScripts: [...new Set(configurations.flatMap(({ unreadScripts = [] }) => unreadScripts))],
     ...(configurations.every(({ facts }) => facts) && { isCollected: true }),
   };
+}
+
+function describeSystems({ configurations }: FailoverCluster): Pick<PlanBody, 'untestedSystems'> {
+  const untestedSystems = listUntestedSystems(
+    configurations.flatMap(({ facts }) => facts?.distribution ?? []),
+  );
+  return untestedSystems.length > 0 ? { untestedSystems } : {};
 }
 
 /** Collects one field, such as `resources`, from the results of all translation rules into a single list. */

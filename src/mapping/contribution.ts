@@ -70,6 +70,7 @@ type PlanLists = Omit<
   | 'fates'
   | 'plain'
   | 'isCollected'
+  | 'untestedSystems'
 >;
 
 /** The resources, constraints, outcomes and messages that one translation rule adds to the migration plan. */

@@ -669,6 +669,8 @@ export interface Plan {
   readonly keepalivedStops?: KeepalivedStops;
   /** True if the files of all given nodes come from `kp2pcm collect`. */
   readonly isCollected?: true;
+  /** The collected systems on which kp2pcm is not tested, such as `rhel 9.4`. Absent if there are none. */
+  readonly untestedSystems?: readonly string[];
   /** The user's scripts that the cluster does not run. The field is absent if there are none. */
   readonly replacedScripts?: readonly ReplacedScript[];
   /** The user's scripts that the cluster runs, and that move data. The field is absent if there are none. */

@@ -2,6 +2,7 @@ import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { judgePlan, type Verdict } from '../../src/emit/report/gain-and-cost/verdict.ts';
 import { factsFormat, type NodeFacts } from '../../src/keepalived/node-facts.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
+import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
@@ -54,6 +55,7 @@ export function trackScript(command: string, weight = 0): Required<Pick<Setup, '
 }
 
 interface Judged {
+  readonly plan: Plan;
   readonly verdict: Verdict;
   readonly diagnostics: readonly Diagnostic[];
   readonly obstacles: readonly Diagnostic[];
@@ -67,6 +69,7 @@ export function judgeNodes(setup: Setup, options: TranslateOptions = {}): Judged
   const { plan, diagnostics } = translate({ nodes, files: createMemoryTree(buildNodeFiles(setup)), options });
   if (!plan) throw new Error(`no plan: ${JSON.stringify(diagnostics)}`);
   return {
+    plan,
     verdict: judgePlan(plan),
     diagnostics,
     obstacles: diagnostics.filter(({ code }) => code.startsWith('KP69')),

@@ -121,11 +121,11 @@ export function describeScoreFormula({ instances }: Pick<Plan, 'instances'>): st
   const groupsByOffset = groupByKey(scoreOffsets, ({ by }) => by);
   if ([...groupsByOffset.keys()].some((by) => by < 0 || by % 1000 !== 0))
     return "derived from Keepalived's priority";
-  const groups = [...groupsByOffset].flatMap(([by, all]) => {
+  const additions = [...groupsByOffset].flatMap(([by, all]) => {
     const names = [...new Set(all.map(({ group }) => group))];
     return by === 0 ? [] : ` + ${by}${groupsByOffset.size > 1 ? ` for ${joinWithAnd(names)}` : ''}`;
   });
-  return `Keepalived's priority${groups.join(',')}`;
+  return `Keepalived's priority${groupsByOffset.size > 1 ? ',' : ''}${additions.join(',')}`;
 }
 
 /**

@@ -55,7 +55,7 @@ import {
   listOffers,
   listServicesThatCouldReplaceNotifyScripts,
 } from './service-offers.ts';
-import { nameFeaturesOutsideStableTier } from './tiers.ts';
+import { nameFeaturesOutsideStableTier, tiers } from './tiers.ts';
 import { buildWarningSections, removeWarningsFromSteps } from './warnings.ts';
 
 /** Returns the data for the "Load balancing" section of the report, or null if no node has virtual servers. */
@@ -188,6 +188,7 @@ function buildReportTemplateData(plan: Plan) {
     silent: listVipsDownDuringRollback(plan),
     gainAndCost,
     tiers: nameFeaturesOutsideStableTier(plan),
+    tierMeanings: tiers.map(({ name, meaning }) => ({ name, meaning })),
     downtime: buildDowntimeSection(plan),
     installed: buildSectionAboutChangesOnNodes(plan),
     ...listDecisionsForAdministrator(plan),

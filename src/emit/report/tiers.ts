@@ -1,14 +1,22 @@
 // This table says how far each feature is tested. The README, the report and the first page are made from it.
+// A test shows that a form of the gate uses each stable feature that a plan can show.
 
 import { getResourceLookupTables, profileOf } from '../../plan/contents.ts';
-import type { Plan, Primitive } from '../../plan/plan.ts';
+import type { Plan, PlanAddress, Primitive } from '../../plan/plan.ts';
+import { testedSystems } from '../../plan/tested-systems.ts';
+import { unwrapAgent } from '../../plan/wrapped-agents.ts';
+import { joinWithAnd } from '../../text/phrases.ts';
 import { countCorosyncLinks } from '../commands/commands.ts';
 
-/** A feature without `isUsedBy` is one that a plan does not show, or need not name. */
-type Feature = readonly [name: string, isUsedBy?: (plan: Plan) => boolean];
+/**
+ * A feature without `isUsedBy` is one that a plan does not show. That function can return a more exact name in place of
+ * true.
+ */
+type Feature = readonly [name: string, isUsedBy?: (plan: Plan) => boolean | string];
 
 interface Tier {
   readonly name: 'Stable' | 'Limited' | 'Experimental';
+  /** Full sentences that tell a user what to do, and why. */
   readonly meaning: string;
   readonly features: readonly Feature[];
 }
@@ -17,6 +25,38 @@ const usesRule =
   (...rules: string[]) =>
   (plan: Plan): boolean =>
     getResourceLookupTables(plan).primitives.some(({ origin }) => rules.includes(origin.rule));
+
+const usesAgent =
+  (name: string) =>
+  (plan: Plan): boolean =>
+    getResourceLookupTables(plan).primitives.some(({ agent }) => unwrapAgent(agent) === name);
+
+/** The fast profile uses the agents of kp2pcm without need, and is a feature of its own. */
+const needsOwnAgent =
+  (name: string) =>
+  (plan: Plan): boolean =>
+    profileOf(plan) !== 'fast' && usesAgent(`ocf:kp2pcm:${name}`)(plan);
+
+const usesUnicast = ({ fates }: Plan): boolean =>
+  fates.some(({ path, fate }) => path.includes('/unicast_peer') && fate !== 'ignored');
+
+const hasVipsOfFamily =
+  (family: PlanAddress['family']) =>
+  (plan: Plan): boolean =>
+    getResourceLookupTables(plan).addresses.some((vip) => vip.family === family);
+
+/** Keepalived always tracks the interface of an instance, so only a further interface counts. */
+function tracksFurtherInterface(plan: Plan): boolean {
+  const { primitives, addresses } = getResourceLookupTables(plan);
+  const ofVips = addresses.flatMap(({ interfaces }) => Object.values(interfaces));
+  return primitives.some(
+    ({ origin, attributes }) =>
+      origin.rule === 'track-interface' && !ofVips.includes(attributes['interface'] ?? ''),
+  );
+}
+
+const nameUntestedSystems = ({ untestedSystems = [] }: Plan): string | false =>
+  untestedSystems.length > 0 && `${joinWithAnd(untestedSystems)} (only ${testedSystems} are tested)`;
 
 const isStorage = ({ agent }: Primitive): boolean =>
   /:(?:Filesystem|exportfs|nfsserver|nfsnotify|nfs-ganesha)$/.test(agent);
@@ -27,32 +67,39 @@ const hasVirtualInterface = (plan: Plan): boolean =>
 export const tiers: readonly Tier[] = [
   {
     name: 'Stable',
-    meaning: 'Runs on live nodes in CI or the release gate',
+    meaning: 'Use it in production. Each release must pass failover tests with it on live nodes.',
     features: [
-      ['pairs on Debian 12'],
-      ['IPv4 and IPv6 VIPs'],
-      ['routes'],
-      ['check and notify scripts'],
-      ['`track_interface`'],
-      ['unicast'],
-      ['`nopreempt`'],
-      ['sync groups'],
-      ['the quorum device'],
+      [testedSystems],
+      ['two nodes', ({ nodes }) => nodes.length === 2],
+      ['three nodes', ({ nodes }) => nodes.length === 3],
+      ['IPv4 VIPs', hasVipsOfFamily('ipv4')],
+      ['IPv6 VIPs', hasVipsOfFamily('ipv6')],
+      ['simple routes', usesAgent('ocf:heartbeat:Route')],
+      ['check scripts', usesRule('track-script')],
+      ['notify scripts', usesRule('notify')],
+      ['`track_interface`', tracksFurtherInterface],
+      ['unicast', usesUnicast],
+      ['`nopreempt`', ({ instances }) => instances.some(({ preempts }) => !preempts)],
+      ['sync groups', ({ instances }) => instances.some((group) => group.instances.length > 1)],
+      ['the quorum device', ({ cluster }) => cluster.quorumDevice !== undefined],
+      ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
+      ['`--plain`', ({ plain }) => plain === true],
       ['updates'],
       ['check.sh'],
       ['the rollback'],
       ['`collect`'],
       ['`run`'],
-      ['`--plain`'],
     ],
   },
   {
     name: 'Limited',
-    meaning: 'Runs on live nodes only in `npm run test:all`',
+    meaning: 'Try it on test machines first. It is tested on live nodes, but with fewer kinds of failure.',
     features: [
-      ['three or four nodes', ({ nodes }) => nodes.length === 3 || nodes.length === 4],
-      ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
-      ['fencing', ({ cluster }) => cluster.fencing !== 'none'],
+      ['four nodes', ({ nodes }) => nodes.length === 4],
+      ['routes that need the agent `ip-route`', needsOwnAgent('ip-route')],
+      ['VIPs that need the agent `vip`', needsOwnAgent('vip')],
+      ['fencing devices', ({ cluster }) => cluster.fencing === 'devices'],
+      ['a watchdog', ({ cluster }) => cluster.watchdog !== undefined],
       ['disks and NFS', (plan) => getResourceLookupTables(plan).services.some(isStorage)],
       ['`vrrp_strict` or `no_accept`', usesRule('no-accept')],
       ['`use_vmac` or `use_ipvlan`', hasVirtualInterface],
@@ -64,21 +111,12 @@ export const tiers: readonly Tier[] = [
   },
   {
     name: 'Experimental',
-    meaning: 'Has had serious faults in successive releases',
+    meaning:
+      'Read the known faults, and test each failover yourself before you rely on it. It has had serious faults, or has no regular test on live nodes.',
     features: [
       ['managed services', (plan) => !getResourceLookupTables(plan).services.every(isStorage)],
       ['databases and DRBD', ({ followed = [] }) => followed.length > 0],
-    ],
-  },
-  {
-    name: 'Experimental',
-    meaning: 'Fails its live test because of a known fault',
-    features: [['LVS', ({ balancers = [] }) => balancers.length > 0]],
-  },
-  {
-    name: 'Experimental',
-    meaning: 'Has no regular live test',
-    features: [
+      ['LVS', ({ balancers = [] }) => balancers.length > 0],
       ['five or more nodes', ({ nodes }) => nodes.length > 4],
       ['instances without a VIP', ({ warnings = [] }) => warnings.some(({ code }) => code === 'KP347')],
       ['`track_file`', usesRule('track-file')],
@@ -92,20 +130,22 @@ export const tiers: readonly Tier[] = [
         ({ files }) => files.some(({ path }) => path.endsWith('/kp2pcm-static-network')),
       ],
       ['FIFOs', usesRule('notify-fifo')],
-      ['other systems'],
+      ['other systems, such as RHEL and Ubuntu', nameUntestedSystems],
       ['the exports of `--emit`'],
       ['other cluster features'],
     ],
   },
 ];
 
-/** Returns a line such as "Limited: LVS. Experimental: FIFOs.", or '' if the plan uses only stable features. */
+/** Returns a line such as "Limited: a watchdog. Experimental: LVS.", or '' if the plan uses only stable features. */
 export function nameFeaturesOutsideStableTier(plan: Plan): string {
-  return ['Limited', 'Experimental']
-    .flatMap((tier) => {
-      const used = tiers
-        .flatMap(({ name, features }) => (name === tier ? features : []))
-        .flatMap(([name, isUsedBy]) => (isUsedBy?.(plan) ? name : []));
+  return tiers
+    .filter(({ name }) => name !== 'Stable')
+    .flatMap(({ name: tier, features }) => {
+      const used = features.flatMap(([name, isUsedBy]) => {
+        const use = isUsedBy?.(plan);
+        return use === true ? name : use || [];
+      });
       return used.length > 0 ? `${tier}: ${used.join(', ')}.` : [];
     })
     .join(' ');

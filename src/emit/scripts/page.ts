@@ -11,6 +11,7 @@ import {
   splitCommandIntoLines,
   triggersShellCheckWarning,
 } from '../commands/words.ts';
+import { describeScoreFormula } from '../report/instances.ts';
 import { renderAssumedSettingsFunction } from './assumed-settings.ts';
 import { formatChangeTable } from './change-table.ts';
 import { listMigrationChanges, otherMigrationChanges } from './migration-changes.ts';
@@ -143,25 +144,9 @@ function listHintsForGuessedNodeNames({ nodes, instances }: Plan): string[] {
   });
 }
 
-/**
- * Returns a paragraph for the generated scripts that explains how Pacemaker's location scores relate to the VRRP
- * priorities, as in "1150 stands for priority 150".
- */
-function explainLocationScores({ instances }: Plan): string {
-  const rule = 'The highest total wins.';
-  const start = `A score after "prefers" is Keepalived's priority`;
-  // Compute how much kp2pcm added to each node's VRRP priority to get its location score. For example, priority 150 and
-  // score 1150 give 1000.
-  const scoreOffsets = (instances[0]?.nodes ?? []).flatMap(({ score, priority }) =>
-    priority === undefined ? [] : [score - priority],
-  );
-  const [offset = 0] = scoreOffsets;
-  const reason = 'keeps the total above zero when rules lower it, because Pacemaker bans a node below zero';
-  if (offset % 1000 !== 0 || scoreOffsets.some((other) => other !== offset))
-    return `${start}, adjusted for what the group tracks or follows. An added thousand ${reason}. ${rule}`;
-  if (offset === 0) return `${start}. ${rule}`;
-  // The generated script explains location scores with an example, such as "1150 stands for priority 150". Always use
-  // 150 here, not a real priority, so that the text stays the same when the user edits a priority. The comment above
-  // the scores in plan() has the reason for the offset.
-  return `${start} plus ${offset}: ${offset + 150} stands for priority 150. ${rule}`;
+/** Explains how the location scores relate to the VRRP priorities. The comments in plan() have the reasons. */
+function explainLocationScores(plan: Plan): string {
+  const hasSharedGroup = plan.instances.some(({ instances }) => instances.length > 1);
+  const shared = hasSharedGroup ? ' A group of several instances has the priority of the first.' : '';
+  return `A score after "prefers" is ${describeScoreFormula(plan)}.${shared} The highest total wins.`;
 }

@@ -1,16 +1,23 @@
 // The first lines of migrate.sh and rollback.sh, in their full and plain forms.
 
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { estimateFailoverWithFencingDelayMs } from '../../plan/downtime-by-event.ts';
-import { splitBrainCodes } from '../../plan/failover-faults.ts';
+import {
+  rankDiagnosticBySeverity,
+  splitBrainCodes,
+  turnQuestionIntoStatement,
+} from '../../plan/failover-faults.ts';
 import { formatSeconds } from '../../plan/failover-time.ts';
 import { findPreferredNode } from '../../plan/placement-model.ts';
-import type { Plan } from '../../plan/plan.ts';
+import type { Plan, PlanWarning } from '../../plan/plan.ts';
+import { testedSystems } from '../../plan/tested-systems.ts';
 import { findWarnings } from '../../plan/warnings.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import { describeDowntimeOfScripts, listResourcesStartedBeforeVips } from '../report/downtime.ts';
-import { listDroppedVips } from '../report/gain-and-cost/costs.ts';
+import { listDroppedVips, listNewOutages } from '../report/gain-and-cost/costs.ts';
+import { getCodeOfRisk, isAboutData, listRisks } from '../report/gain-and-cost/risks.ts';
 import { failsBack, findCheckOfPrimary } from '../report/gain-and-cost/situation.ts';
 import { judgePlan } from '../report/gain-and-cost/verdict.ts';
 import { listOwnPrograms } from '../report/installed.ts';
@@ -42,27 +49,68 @@ function describeVips(plan: Plan): string[] {
 }
 
 function summarizeMigration(plan: Plan): string[] {
-  const { cluster, manualSteps, plain } = plan;
+  const { manualSteps, plain } = plan;
   const tasks = manualSteps.flatMap(({ when, title }) => (when === 'before' ? title.replace(/\.$/, '') : []));
+  return [
+    ...describeVerdict(plan),
+    ...formatRow('Problems', describeExistingProblems(plan)),
+    ...formatRow('Result', ...describeResult(plan)),
+    ...formatRow('Downtime', ...describeDowntime(plan)),
+    ...formatRow('Risks', ...listRisksToData(plan), ...listRisksOfCluster(plan)),
+    ...formatRow('Adds', ...describeAdditions(plan)),
+    ...formatRow('Undo', 'bash rollback.sh (available after step 2).', describeLeftovers(plain)),
+    ...formatRow('Testing', ...describeTesting(plan)),
+    ...formatRow('Do first', tasks.length > 0 && `${tasks.join('; ')}.`),
+  ];
+}
+
+function describeAdditions(plan: Plan): Sentence[] {
+  const { cluster, balancers } = plan;
+  const keeper = balancers?.[0]?.keeper;
   const daemons = [
     'Pacemaker, Corosync, pcsd',
     ...(cluster.quorumDevice ? ['corosync-qdevice'] : []),
     ...(cluster.watchdog ? ['sbd'] : []),
+    ...(keeper === 'ldirectord' ? [keeper] : []),
   ];
   const hasAgents = getResourceLookupTables(plan).primitives.some(({ agent }) =>
     agent.startsWith('ocf:kp2pcm:'),
   );
   const own = ['kp2pcm-own-address', ...listOwnPrograms(plan), ...(hasAgents ? ['our agents'] : [])];
   return [
-    ...describeVerdict(plan),
-    ...formatRow('Result', ...describeResult(plan)),
-    ...formatRow('Downtime', ...describeDowntime(plan)),
-    ...formatRow('Risks', ...listRisksOfCluster(plan)),
-    ...formatRow('Adds', `${daemons.join(', ')}, and root code that no vendor maintains: ${own.join(', ')}.`),
-    ...formatRow('Undo', 'bash rollback.sh.', describeLeftovers(plain)),
-    ...formatRow('Testing', nameFeaturesOutsideStableTier(plan).replaceAll('`', '')),
-    ...formatRow('Do first', tasks.length > 0 && `${tasks.join('; ')}.`),
+    `${daemons.join(', ')}, and root code that no vendor maintains: ${own.join(', ')}.`,
+    keeper === 'keepalived' &&
+      'Keepalived keeps running without VRRP, as the unit keepalived-checker, to check the real servers.',
   ];
+}
+
+/** Without facts, the plan does not know the system of the nodes. */
+function describeTesting(plan: Plan): Sentence[] {
+  return [
+    nameFeaturesOutsideStableTier(plan).replaceAll('`', ''),
+    !plan.isCollected && !plan.untestedSystems && `kp2pcm is tested only on ${testedSystems}.`,
+  ];
+}
+
+/** More problems would push the other rows off the first screen. */
+const maxProblemsInWords = 3;
+
+/** Quotes one warning of each code about the existing setup, with the most severe first. */
+function describeExistingProblems({ warnings = [] }: Plan): Sentence {
+  const open = warnings
+    .filter(({ isExisting, accepted }) => isExisting && accepted === undefined)
+    .sort((one, other) => rankDiagnosticBySeverity(one) - rankDiagnosticBySeverity(other));
+  const quoted = [...groupByKey(open, ({ code }) => code).values()]
+    .slice(0, maxProblemsInWords)
+    .map(([first]) => quoteProblem(first));
+  const more = open.length > quoted.length ? ` The report has ${open.length - quoted.length} more.` : '';
+  return open.length > 0 && `In the current setup, ${quoted.join(' Also, ')}${more}`;
+}
+
+/** The first line of a warning about a split brain names only the cause. The next sentence has the effect. */
+function quoteProblem({ code, summary, detail }: PlanWarning): string {
+  const effect = splitBrainCodes.includes(code) ? detail?.split(/(?<=\.) /, 1) : undefined;
+  return [`${turnQuestionIntoStatement(summary)} (${code}).`, ...(effect ?? [])].join(' ');
 }
 
 const describeLeftovers = (isPlain = false): string =>
@@ -77,7 +125,7 @@ function describeVerdict(plan: Plan): string[] {
     ...formatRow(
       '',
       isAgainst && `Do not run this script${level === 'stay' ? '' : ' yet'}.`,
-      'The report (kp2pcm --emit report) explains why.',
+      'MIGRATION.md explains why. To print it, translate with --emit report.',
       provisional && 'Unread files may change this verdict.',
     ),
   ];
@@ -127,20 +175,25 @@ function describeDowntime(plan: Plan): Sentence[] {
   ];
 }
 
+/** An accepted risk is no longer in the verdict, but whoever runs the script must still know it. */
+function listRisksToData(plan: Plan): string[] {
+  return listRisks(plan)
+    .filter(isAboutData)
+    .map((risk) => {
+      const { brief, text, accepted } = risk;
+      return `${(brief ?? text).replace(/\.$/, '')} (${getCodeOfRisk(risk)}${accepted === undefined ? '' : ', accepted'}).`;
+    });
+}
+
 function listRisksOfCluster(plan: Plan): Sentence[] {
-  const existing = new Set(
-    plan.warnings?.flatMap(({ code, isExisting, accepted }) =>
-      isExisting && accepted === undefined ? code : [],
-    ),
-  );
   return [
+    ...listNewOutages(plan).map(({ text }) => text),
     listDroppedVips(plan).length > 0 &&
       'Packets to VIPs with vrrp_strict or no_accept are dropped, as keepalived.conf demands.',
     plan.cluster.fencing === 'none'
       ? 'Fencing is off, so a hanging node may keep its VIPs after a failover.'
       : 'A node that stops responding is fenced before its VIPs start on another node.',
     summarizePartition(plan),
-    existing.size > 0 && `Check existing problems first: ${[...existing].sort().join(', ')}.`,
   ];
 }
 

@@ -38,7 +38,11 @@ node_run_preflight_checks() { # VARIABLES
 
 # Has the checks of a node that every plan needs. The migrate.sh of --plain runs this function too.
 node_check_host() { # NAME-THAT-COROSYNC-NEEDS...
-  local name
+  local name system
+  # shellcheck source=/dev/null
+  system=$(. /etc/os-release 2>/dev/null && echo "${ID:-}${VERSION_ID:+ $VERSION_ID}") || true
+  [[ $system == 'debian 1'[23] ]] || echo "warn this node has ${system:-an unknown system}, but kp2pcm is tested" \
+    "only on Debian 12 and 13. Try the migration and the rollback on test machines first."
   type tar &>/dev/null || echo "problem the backup needs tar, which a minimal RHEL lacks. Run: dnf install tar"
   for name in "$@"; do
     case $(getent hosts "$name" || true) in

@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
+import { scriptNames } from '../../../src/emit/output-files.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { planNodes } from '../../memory-tree.ts';
+import { trackScript } from '../../obstacles/judged-nodes.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 
 const emitMigrateScript = (plan: Plan) => renderMigrationScripts(plan, ['migrate.sh'])[0]?.text ?? '';
@@ -27,14 +29,39 @@ it('the header of migrate.sh says whether it installs resource agents', () => {
 it('the header of migrate.sh explains how the location scores relate to the priorities', () => {
   const raised = getFixturePlan('start/haproxy-pair');
   expect(emitMigrateScript(raised)).toContain(' prefers lb1=1150 lb2=1100\n');
-  expect(emitMigrateScript(raised).replaceAll('\n# ', ' ')).toContain(
-    'plus 1000: 1150 stands for priority 150.',
-  );
+  expect(emitMigrateScript(raised)).toContain("is Keepalived's priority + 1000. ");
   expect(emitMigrateScript(simple)).toContain("is Keepalived's priority. ");
 });
 
-it('migrate.sh does not refer to files that exist only in an output directory, such as MIGRATION.md', () => {
-  expect(emitMigrateScript(simple)).not.toMatch(/MIGRATION\.md|plan\.json|bash backup\.sh/);
+it('the explanation of the scores names the groups that have an addition, if not all have it', () => {
+  const second = { id: 2, ...trackScript('/bin/true', -120) };
+  const [one, other] = [renderVrrpPair(), renderVrrpPair(second)];
+  const script = emitMigrateScript(planNodes({ lb1: one.lb1 + other.lb1, lb2: one.lb2 + other.lb2 }).plan);
+  expect(script).toMatch(/VI_1 prefers lb1=150 .*VI_2 prefers lb1=1150 /s);
+  expect(script).toContain("is Keepalived's priority, + 1000 for VI_2. ");
+});
+
+it.each(scriptNames)('the list of parts in %s has each part once, and begins where main() is', (name) => {
+  const [{ text = '' } = {}] = renderMigrationScripts(getFixturePlan('start/haproxy-pair'), [name]);
+  const [, start, list = ''] = /^# Begin at main\(\) in the part (\w+).*\n([\s\S]*?)^# ---/m.exec(text) ?? [];
+  const listed = list
+    .replaceAll(/^#.{27}| \(.*\)/gm, '')
+    .trim()
+    .split(/,?\n|, /);
+  // The embedded scripts have parts of their own.
+  const code = text.replaceAll(/<<'KP2PCM_END_OF_FILE'\n[\s\S]*?^KP2PCM_END_OF_FILE$/gm, '');
+  const parts = code
+    .split(/^# === /m)
+    .slice(1)
+    .map((part) => ({ title: part.split(' =')[0], part }));
+  expect(listed.sort()).toEqual(parts.map(({ title }) => title).sort());
+  expect(parts.flatMap(({ title, part }) => (part.includes('\nmain() {') ? title : []))).toEqual([start]);
+});
+
+it('migrate.sh refers to no file of an output directory, except to MIGRATION.md with a way to get it', () => {
+  expect(emitMigrateScript(simple).replace(/MIGRATION\.md .* --emit report/, '')).not.toMatch(
+    /MIGRATION\.md|plan\.json|bash backup\.sh/,
+  );
   expect(getScriptHeaderComment(simple)).not.toMatch(/check\.sh|backup\.sh/);
 });
 

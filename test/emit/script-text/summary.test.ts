@@ -1,16 +1,22 @@
 import { expect, it } from 'vitest';
+import { isAboutData } from '../../../src/emit/report/gain-and-cost/risks.ts';
 import { judgePlan } from '../../../src/emit/report/gain-and-cost/verdict.ts';
-import { nameFeaturesOutsideStableTier } from '../../../src/emit/report/tiers.ts';
 import { renderPlanPage } from '../../../src/emit/scripts/plan-page.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
-import { getResourceLookupTables } from '../../../src/plan/contents.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { getFixturePlan, getFixturePlans } from '../../docs/fixture-plans.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
+import { getFixturePlans } from '../../docs/fixture-plans.ts';
 import { planNodes } from '../../memory-tree.ts';
+import { judgeNodes } from '../../obstacles/judged-nodes.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { renderReportText } from '../report/sample-reports.ts';
 
 const readFirstLines = (plan: Plan): string => renderPlanPage(plan).text.split('\n', 20).join('\n');
+/** Returns the lines before the usage as one line, because a sentence can be wrapped anywhere. */
+const readSummary = (plan: Plan): string =>
+  renderPlanPage(plan)
+    .text.replace(/\n# Run as root.*/s, '')
+    .replaceAll(/(?:\n#| )+/g, ' ');
 const planVips = (count: number): Plan =>
   planNodes(renderVrrpPair({ addresses: Array.from({ length: count }, (_, at) => `192.0.2.${at + 10}/24`) }))
     .plan;
@@ -38,24 +44,49 @@ it.each([
   expect(readFirstLines(planNodes(renderVrrpPair({ lines })).plan)).toContain(text);
 });
 
-it('the report and the first page name only the features outside the stable tier', () => {
-  const { plan } = planNodes(renderVrrpPair({ lines: 'state BACKUP\npreempt_delay 5' }), { agents: 'fast' });
-  for (const render of [readFirstLines, renderReportText]) {
-    expect(render(plan).replaceAll('`', '')).toContain(
-      ' Limited: --agents fast. Experimental: preempt_delay.\n',
-    );
-    expect(render(getFixturePlan('start/haproxy-pair'))).not.toMatch(/Limited:|Experimental:/);
+it('the first lines say how many nodes or votes the cluster needs', () => {
+  expect(readSummary(judgeNodes({ priorities: [150, 100, 50] }).plan)).toContain('needs 2 of 3 nodes.');
+  expect(readSummary(judgeNodes({}, { quorumDevice: 'witness' }).plan)).toContain('needs 2 of 3 votes');
+  expect(readSummary(judgeNodes({}).plan)).not.toContain(' needs ');
+});
+
+it('the first lines give the existing problems in words, and a split brain first', () => {
+  const strict = renderVrrpPair({ before: 'global_defs {\nvrrp_strict\n}\n' });
+  const otherId = { ...strict, lb2: strict.lb2.replace(/virtual_router_id \d+/, 'virtual_router_id 9') };
+  expect(readSummary(planNodes(otherId).plan)).toMatch(
+    /Problems In the current setup, [^.]*\(KP203\)\. [^.]*\(split brain\)\. Also, vrrp_strict drops all packets /,
+  );
+  expect(readSummary(planVips(1))).not.toContain('Problems');
+});
+
+it('the first lines quote or count each existing problem', () => {
+  for (const [name, plan] of getFixturePlans()) {
+    const open = plan.warnings?.filter(({ isExisting, accepted }) => isExisting && accepted === undefined);
+    const [, row = ''] = / Problems (.*) Result /.exec(readSummary(plan)) ?? [];
+    const more = Number(/The report has (\d+) more/.exec(row)?.[1] ?? 0);
+    expect(row.split(/\(KP\d+\)/).length - 1 + more, name).toBe(open?.length ?? 0);
   }
 });
 
-it('a plan counts as stable only if live tests in CI have each kind of its resources', () => {
-  const stable = [...getFixturePlans().values()].filter((plan) => nameFeaturesOutsideStableTier(plan) === '');
-  const rules = stable.flatMap((plan) =>
-    getResourceLookupTables(plan).primitives.map(({ origin }) => origin.rule),
+it('the row Risks names each risk to data, even an accepted one', () => {
+  const database = { lines: ['notify_master "/usr/bin/pg_ctl promote"'] };
+  const companion = parseCompanion('accepted: [{message: KP657, reason: a test bed}]');
+  expect(readSummary(judgeNodes(database).plan)).toMatch(
+    /Risks Your scripts move data.* write at once \(KP657\)/,
   );
-  const tested = /^(?:virtual-(?:address|route)|track-(?:script|interface)|returning-link|notify)$/;
-  expect(stable.length).toBeGreaterThan(10);
-  expect(rules.filter((rule) => !tested.test(rule))).toEqual([]);
+  expect(readSummary(judgeNodes(database, { companion }).plan)).toContain('(KP657, accepted)');
+  for (const [name, plan] of getFixturePlans())
+    for (const { code } of judgePlan(plan).risks.filter(isAboutData))
+      expect(readSummary(plan), name).toMatch(new RegExp(` Risks .*\\w.* \\(${code}\\b.* Adds `));
+});
+
+it.each([
+  ['keepalived', /Adds .* Keepalived keeps running without VRRP, as the unit keepalived-checker/],
+  ['ldirectord', /Adds Pacemaker, Corosync, pcsd, ldirectord, (?!.*keeps running)/],
+] as const)('the first lines of a load balancer name its health checker %s', (lvs, text) => {
+  const before = `virtual_server 192.0.2.1 80 {
+    lb_algo rr\nlb_kind DR\nprotocol TCP\nreal_server 192.0.2.21 80 {\nTCP_CHECK {\n}\n}\n}\n`;
+  expect(readSummary(planNodes(renderVrrpPair({ before }), { lvs }).plan)).toMatch(text);
 });
 
 it('the report names --agents fast only if that saves a second or more', () => {

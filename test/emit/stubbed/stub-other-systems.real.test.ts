@@ -1,6 +1,7 @@
 // What the packages of Ubuntu, RHEL and Debian 11 do differently. test/nodes/other-systems has live nodes.
 import { expect, it, onTestFinished } from 'vitest';
 import type { Plan } from '../../../src/plan/plan.ts';
+import { listUntestedSystems, testedSystems } from '../../../src/plan/tested-systems.ts';
 import { samplePlans } from '../sample-plans.ts';
 import { StubWorld } from '../worlds/stub-world.ts';
 
@@ -78,4 +79,21 @@ it('preflight names the repository that has pcs on Oracle Linux', () => {
   const ofOracle = `command() { [[ $2 != @(apt-get|pcs) ]] && builtin command "$@"; }; option[install]=yes
     dnf() { [[ $2 == repolist ]] && printf '%s\\n' 'ol9_UEKR7 Kernel' 'ol9_addons Addons'; }`;
   expect(simulatePair().call(`${ofOracle}; check_nodes`).output).toContain('--set-enabled ol9_addons');
+});
+
+it.each([
+  ['ID=debian\nVERSION_ID="12"', 'debian 12'],
+  ['VERSION_ID="13"\nID=debian', 'debian 13'],
+  ['ID=debian', 'debian'],
+  ['ID="rhel"\nVERSION_ID="9.4"', 'rhel 9.4'],
+  ['', 'an unknown system'],
+])('preflight names the same systems as untested as the report, and passes: %j', (release, system) => {
+  const { world } = simulatePair();
+  if (release) world.writeFile('os-release', release);
+  world.editScript('migrate.sh', /\/etc\/os-release/, '$STUB_WORLD/os-release');
+  const { status, output } = world.runScript('migrate.sh', ['--step', 'preflight']);
+  expect(status, output).toBe(0);
+  const warning = `Warning: lb2: this node has ${system}, but kp2pcm is tested only on ${testedSystems}.`;
+  expect(output.includes(warning)).toBe(listUntestedSystems([system]).length > 0);
+  expect(output.includes('tested only')).toBe(output.includes(warning));
 });

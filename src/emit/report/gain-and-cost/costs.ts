@@ -120,7 +120,8 @@ function listSlowerEvents(plan: Plan): Point[] {
   ];
 }
 
-function listNewOutages(plan: Plan): Point[] {
+/** Lists the conditions under which the VIPs are down, although Keepalived would have kept them up. */
+export function listNewOutages(plan: Plan): Point[] {
   const { cluster, nodes } = plan;
   const { quorumPolicy, quorumDevice, fencing } = cluster;
   const hasServices = getResourceLookupTables(plan).services.length > 0 || plan.followed !== undefined;

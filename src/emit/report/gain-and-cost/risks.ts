@@ -26,6 +26,8 @@ import {
 export interface Risk {
   readonly kind: RiskKind;
   readonly text: string;
+  /** One sentence for the first lines of migrate.sh, if the risk is about data and `text` is too long for them. */
+  readonly brief?: string;
   /** What the verdict says in place of the general phrase for this kind of risk. */
   readonly phrases?: readonly string[];
   /** The code of the warning that has the place and the remedy. */
@@ -140,6 +142,8 @@ function listRisksOfDataScripts(plan: Plan): Risk[] {
     risks.push({
       kind: 'data-at-risk',
       text: `${unmanaged.join(' ')} ${explainRiskOfUnawaitedScripts(plan)}`,
+      brief:
+        'Your scripts move data, and the cluster does not wait for them, so two nodes can write at once.',
       finding: riskFindings.scriptsMoveData,
       accepted: groups.every(([{ target }]) => target === 'disk')
         ? joinReasons(findWarnings(plan, 'KP501', 'KP502'))
@@ -149,6 +153,7 @@ function listRisksOfDataScripts(plan: Plan): Risk[] {
     risks.push({
       kind: 'data-maybe-at-risk',
       finding: riskFindings.unmanagedNfsServer,
+      brief: 'The cluster does not move the storage of your NFS server, so two nodes can write at once.',
       text:
         'The VIPs belong to an NFS server, but the cluster does not move its storage or the locks of its clients. ' +
         `Your scripts may move the storage. ${explainRiskOfUnawaitedScripts(plan)}`,
@@ -158,6 +163,7 @@ function listRisksOfDataScripts(plan: Plan): Risk[] {
       kind: 'data-at-risk',
       isNew: true,
       finding: riskFindings.scriptsAgainstCluster,
+      brief: 'Your scripts and the cluster move the same data, and work against each other.',
       text: `${managed.join(' ')} The cluster does the same, so the scripts work against it. Fencing does not prevent that.`,
     });
   return risks;
@@ -172,7 +178,8 @@ function listRisksOfExports(plan: Plan): Risk[] {
     `If each node has its own copy, a failover loses the writes that were not copied yet.${describeFailback(plan)}`;
   const firstStep =
     'add the disk of the exports to kp2pcm.yaml, or make sure that all nodes have the same files';
-  return [{ kind: 'data-maybe-at-risk', finding: riskFindings.unmanagedNfsServer, text, firstStep }];
+  const brief = 'The cluster does not move the data of the NFS exports, so a failover can lose writes.';
+  return [{ kind: 'data-maybe-at-risk', finding: riskFindings.unmanagedNfsServer, text, brief, firstStep }];
 }
 
 const storageDescriptions: Readonly<Record<PlanStorage['kind'], string>> = {
@@ -198,6 +205,7 @@ function listRisksOfOtherStorage(plan: Plan): Risk[] {
       kind: isCertain ? 'data-at-risk' : 'data-maybe-at-risk',
       finding: riskFindings.otherStorage,
       text: `Your scripts ${actions}. ${reason}`,
+      brief: `Your scripts ${actions}, and two nodes can write at once.`,
     },
   ];
 }
@@ -209,7 +217,8 @@ function listRisksOfDatabases(plan: Plan): Risk[] {
   const subject = `The VIPs seem to lead to a database (${products.join(', ')}). kp2pcm infers that from ${createPlaceFormatter(plan)(databases.flatMap(({ from }) => from))}.`;
   const toRisks = (reason: string): Risk[] => {
     const text = `${subject} ${reason} See docs/guide/database.md.`;
-    return [{ kind: 'data-maybe-at-risk', finding: riskFindings.unmanagedDatabase, text }];
+    const brief = `The VIPs seem to lead to a database (${products.join(', ')}), and clients can write to a second or outdated copy.`;
+    return [{ kind: 'data-maybe-at-risk', finding: riskFindings.unmanagedDatabase, text, brief }];
   };
   if (hasUnreadNotifyScripts(plan))
     return toRisks(
@@ -255,7 +264,11 @@ function listRisksOfGalera(plan: Plan): Risk[] {
   const text =
     'The VIPs seem to lead to a Galera cluster (MySQL or MariaDB). Galera has a quorum of its own, which keeps its ' +
     `copies from diverging. ${dangers.map((danger) => danger.text).join(' ')} The same applies with Keepalived.`;
-  return [{ kind: 'data-maybe-at-risk', text, finding: riskFindings.galera, firstStep: gravest.firstStep }];
+  const brief =
+    'The VIPs seem to lead to a Galera cluster, and clients can meet old data or conflicting writes.';
+  return [
+    { kind: 'data-maybe-at-risk', text, brief, finding: riskFindings.galera, firstStep: gravest.firstStep },
+  ];
 }
 
 /** True if some data is at risk even with fencing, whether or not the cluster has it. */
