@@ -91,6 +91,7 @@ export class PlainWorld extends ReactingWorld {
 
   private installNode(node: string, configuration: string): void {
     this.writeFile(`nodes/${node}/etc/keepalived/keepalived.conf`, configuration);
+    this.writeFile(`nodes/${node}/etc/os-release`, 'ID=debian\nVERSION_ID=12\n');
     // Debian's packages start this empty cluster.
     this.writeFile(`nodes/${node}/etc/corosync/corosync.conf`, 'ring0_addr: 127.0.0.1\n');
     this.writeFile(`nodes/${node}/run/kp2pcm.lock`, '');

@@ -22,6 +22,16 @@ describe('the plain migrate.sh', () => {
     expect(migrated.describeState()).toEqual(describeHealthyState('pacemaker'));
   });
 
+  it('names an untested system, and continues', () => {
+    const world = copyForTest(pair);
+    world.writeFile('nodes/lb2/etc/os-release', 'ID=ubuntu\nVERSION_ID=24.04\n');
+    const { status, output } = world.run('migrate.sh');
+    expect([status, output.match(/.* is tested only/g)]).toEqual([
+      0,
+      ['lb2: Warning: this node has ubuntu 24.04, but kp2pcm is tested only'],
+    ]);
+  });
+
   it('freezes Keepalived on all nodes, and then kills it, before Pacemaker manages the VIP', () => {
     const changes = migrated.listChanges();
     expect(changes.slice(changes.indexOf('lb1: pcs cluster cib-push new.xml --config') + 1)).toEqual([
