@@ -46,7 +46,14 @@ it('every field of docs/plan.schema.json occurs in some test plan', () => {
   const seen = new Set<string>();
   const further = [
     { plan: samplePlans['related'] },
-    { plan: { ...samplePlans['related'], plain: true, isCollected: true } },
+    { plan: { ...samplePlans['related'], plain: true, isCollected: true, untestedSystems: ['rhel 9.4'] } },
+    // Only stored plans have such an offer.
+    {
+      plan: {
+        ...samplePlans['related'],
+        offers: [{ check: 'check-gate', agent: 'ocf:pacemaker:ping', host: '192.0.2.1' }],
+      },
+    },
   ];
   for (const { plan } of [...plans, ...further]) collectUsedFieldPaths(plan, schema, seen);
   expect(listSchemaFieldPaths(schema).filter((field) => !seen.has(field))).toEqual([]);
