@@ -7,6 +7,13 @@ remove_pacemaker_drop_ins() { # NODE UNIT...
   done
 }
 
+# Every rollback.sh removes the drop-in of the part disk-guard, because an earlier plan may have had a disk.
+get_disk_guard_file() { echo "/etc/systemd/system/$KEEPALIVED_UNIT.d/kp2pcm-disk.conf"; }
+
+remove_disk_guard() {
+  if [[ $dry_run == no ]]; then on_nodes "${reachable_nodes[*]}" node_remove_drop_in "$(get_disk_guard_file)"; fi
+}
+
 node_remove_drop_in() { # FILE
   if [[ ! -e $1 ]]; then return 0; fi
   rm "$1"

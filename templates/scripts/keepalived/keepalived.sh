@@ -21,7 +21,6 @@ node_restore_systemd_auto_restart() { # UNIT
 }
 
 node_unmask_keepalived() { # UNIT
-  node_remove_drop_in "/etc/systemd/system/$1.d/kp2pcm-disk.conf"
   if [[ $(systemctl show --property=LoadState "$1") == LoadState=masked ]]; then systemctl --quiet unmask "$1"; fi
 }
 

@@ -161,6 +161,7 @@ wait_for_keepalived_vips() { # RESOURCE...
 return_vips_to_keepalived() {
   local node resource up=("${!holders[@]}" "${!placeholders[@]}") start=(systemctl start)
   if [[ -n ${plan[balancers]} ]]; then start=(node_start_lvs_without_failed_servers systemctl start); fi
+  remove_disk_guard
   run on_nodes "${reachable_nodes[*]}" node_unmask_keepalived "$KEEPALIVED_UNIT"
   start_keepalived_on_active_nodes
   wait_for_keepalived_vips "${up[@]}" ||
