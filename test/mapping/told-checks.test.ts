@@ -42,7 +42,7 @@ describe('with --manage-services, a service check', () => {
       expect(listSystemdAgents(result)).toEqual(['systemd:nginx', 'systemd:named']);
       const rules = result.agents.find(({ id }) => id === 'notify-VI_1')?.attributes['rules'];
       expect(rules).toMatch(
-        / kp_check_gate_script eq 1 -30 nginx service stopped -INFINITY named service started 20$/,
+        /^kp_check_gate_script eq 1 -30 ethmonitor_eth0 eq 0 -INFINITY nginx service stopped -INFINITY named service started 20$/,
       );
       expect(result.diagnostics.filter(({ code }) => code === 'KP353')).toEqual([]);
       const orders = result.plan.orders.filter(({ second }) => second === 'notify-VI_1-clone');

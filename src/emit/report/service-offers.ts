@@ -1,7 +1,11 @@
-import { listServiceNamesOfResourceAgent } from '../../keepalived/services/service-idioms.ts';
+import {
+  listServiceNamesOfResourceAgent,
+  recogniseServiceOrPingCheck,
+} from '../../keepalived/services/service-idioms.ts';
+import { readShellWord, shellWord } from '../../mapping/script-arguments.ts';
 import { findServicesControlledByNotifyScripts } from '../../mapping/script-services/choice/members-from-notify-scripts.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
-import type { CheckOffer, Plan } from '../../plan/plan.ts';
+import type { CheckOffer, Plan, Primitive } from '../../plan/plan.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import {
   costOfManagedServices,
@@ -13,6 +17,11 @@ import { listNotifyCommands } from './notify.ts';
 /** Lists the checks that --manage-services would replace. A stored plan can also have ping checks, which now stay. */
 export const listOffers = ({ offers = [] }: Plan): CheckOffer[] =>
   offers.filter(({ host }) => host === undefined);
+
+function runsOnlyPing({ attributes }: Primitive): boolean {
+  const argv = attributes['command']?.match(shellWord)?.map(readShellWord);
+  return argv !== undefined && recogniseServiceOrPingCheck({ argv })?.kind === 'ping';
+}
 
 /**
  * Lists the services that are started by notify scripts, but that Pacemaker could manage directly if the user passed
@@ -26,8 +35,11 @@ export function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
     nodes: nodesWithConfig.map(({ name }) => listNotifyCommands(name, agent)),
   }));
   const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
-  const replaceableChecks = new Set(
-    listOffers(plan).map(({ check }) => primitive(check)?.attributes['name']),
+  // --manage-services replaces a check such as `pidof haproxy` with a resource, and a ping needs no local service.
+  const harmlessChecks = new Set(
+    [...listOffers(plan).map(({ check }) => primitive(check)), ...primitives.filter(runsOnlyPing)].map(
+      (check) => check?.attributes['name'],
+    ),
   );
   // Do not suggest --manage-services where it could cause a deadlock: a resource group waits for a successful check of
   // haproxy, but haproxy starts only as part of that group.
@@ -35,9 +47,7 @@ export function listServicesThatCouldReplaceNotifyScripts(plan: Plan) {
     rule.kind === 'rule' &&
     rule.score === '-INFINITY' &&
     /^track-(?:script|process)$/.test(rule.origin.rule) &&
-    // --manage-services can replace a check such as `pidof haproxy` with a Pacemaker resource for haproxy. The check
-    // then no longer exists, so do not count it as a check that the resource group needs.
-    !replaceableChecks.has(rule.attribute)
+    !harmlessChecks.has(rule.attribute)
       ? rule.resource
       : [],
   );
