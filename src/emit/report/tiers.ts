@@ -58,6 +58,13 @@ function tracksFurtherInterface(plan: Plan): boolean {
 const nameUntestedSystems = ({ untestedSystems = [] }: Plan): string | false =>
   untestedSystems.length > 0 && `${joinWithAnd(untestedSystems)} (only ${testedSystems} are tested)`;
 
+/** Only a pair that nothing protects from a split brain ignores quorum by default. A database may default to demote. */
+function hasOtherQuorumPolicy({ cluster, nodes, followed = [] }: Plan): boolean {
+  const isBarePair = nodes.length <= 2 && cluster.fencing === 'none' && !cluster.quorumDevice;
+  const defaults = [isBarePair ? 'ignore' : 'stop', ...(followed.length > 0 ? ['demote'] : [])];
+  return !defaults.includes(cluster.quorumPolicy);
+}
+
 const isStorage = ({ agent }: Primitive): boolean =>
   /:(?:Filesystem|exportfs|nfsserver|nfsnotify|nfs-ganesha)$/.test(agent);
 
@@ -98,6 +105,7 @@ export const tiers: readonly Tier[] = [
       ['four nodes', ({ nodes }) => nodes.length === 4],
       ['routes that need the agent `ip-route`', needsOwnAgent('ip-route')],
       ['VIPs that need the agent `vip`', needsOwnAgent('vip')],
+      ['another quorum policy than the default', hasOtherQuorumPolicy],
       ['fencing devices', ({ cluster }) => cluster.fencing === 'devices'],
       ['a watchdog', ({ cluster }) => cluster.watchdog !== undefined],
       ['disks and NFS', (plan) => getResourceLookupTables(plan).services.some(isStorage)],
@@ -123,7 +131,7 @@ export const tiers: readonly Tier[] = [
       ['`track_process`', usesRule('track-process')],
       ['ping monitors', usesRule('track-bfd', 'ping-script')],
       ['`preempt_delay`', usesRule('preempt-delay')],
-      ['`promote_secondaries`', usesRule('promote-secondaries')],
+      ['the keyword `promote_secondaries`', usesRule('promote-secondaries')],
       ['`virtual_rules`', usesRule('virtual-rule')],
       [
         'static network settings',
@@ -131,7 +139,7 @@ export const tiers: readonly Tier[] = [
       ],
       ['FIFOs', usesRule('notify-fifo')],
       ['other systems, such as RHEL and Ubuntu', nameUntestedSystems],
-      ['the exports of `--emit`'],
+      ['`--emit` with `pcs`, `cib`, `crmsh` or `ansible`'],
       ['other cluster features'],
     ],
   },

@@ -72,6 +72,13 @@ it('reviewers read the features outside the stable tier, and the runbook says wh
 });
 
 it.each([
+  ['ignore', ''],
+  ['stop', 'Limited: another quorum policy than the default.'],
+] as const)('a bare pair with --quorum %s is named %j', (quorum, text) => {
+  expect(nameFeaturesOutsideStableTier(planNodes(renderVrrpPair(), { quorum }).plan)).toBe(text);
+});
+
+it.each([
   [['rhel 9.4', 'rhel 9.4'], 'rhel 9.4', false],
   [['ubuntu 24.04', 'debian 11'], 'debian 11 and ubuntu 24.04', false],
   [['debian 12', 'rocky 8.10 <b>'], 'rocky 8.10', true],
