@@ -125,7 +125,7 @@ function describeVerdict(plan: Plan): string[] {
     ...formatRow(
       '',
       isAgainst && `Do not run this script${level === 'stay' ? '' : ' yet'}.`,
-      'MIGRATION.md explains why. To print it, translate with --emit report.',
+      'MIGRATION.md explains why. To print it, translate without -o and with --emit report.',
       provisional && 'Unread files may change this verdict.',
     ),
   ];
@@ -189,7 +189,9 @@ function listRisksOfCluster(plan: Plan): Sentence[] {
   return [
     ...listNewOutages(plan).map(({ text }) => text),
     listDroppedVips(plan).length > 0 &&
-      'Packets to VIPs with vrrp_strict or no_accept are dropped, as keepalived.conf demands.',
+      'Packets to VIPs with vrrp_strict or no_accept are dropped, as keepalived.conf demands. These VIPs may answer today.',
+    plan.balancers?.[0]?.keeper === 'keepalived' &&
+      'If keepalived-checker stops, the VIPs stay on its node, and all connections fail.',
     plan.cluster.fencing === 'none'
       ? 'Fencing is off, so a hanging node may keep its VIPs after a failover.'
       : 'A node that stops responding is fenced before its VIPs start on another node.',
