@@ -34,7 +34,7 @@ options=$(cat)
 if [[ -e ${deviceDownFile} && $options != *action=meta* ]]; then exit 1; fi
 exec /usr/local/sbin/fence_switch <<<"$options"\n`;
 
-/** The answer of write_files.py to the request `read`. */
+/** The answer of file_writer.py to the request `read`. */
 export interface ClientReport {
   readonly files: number;
   readonly damaged: readonly string[];
@@ -60,7 +60,7 @@ export class NfsServers extends Pair {
       await cluster.run(node, 'systemctl enable --now keepalived');
       await waitForVipOnNode(cluster, web.vip, 'lb1');
     }
-    const program = fileURLToPath(new URL('write_files.py', import.meta.url));
+    const program = fileURLToPath(new URL('file_writer.py', import.meta.url));
     this.#writer = startLineProcess(
       cluster.buildMachineCommand('client', 'python3', '-B', program, web.vip, '/share'),
     );
@@ -83,7 +83,7 @@ export class NfsServers extends Pair {
     );
   }
 
-  /** Sends a request to write_files.py. Throws if no write succeeds within the time. */
+  /** Sends a request to file_writer.py. Throws if no write succeeds within the time. */
   async askClient(request: string, limitMs = 120_000): Promise<string> {
     this.#writer?.writeLine(request);
     const answer = await Promise.race([

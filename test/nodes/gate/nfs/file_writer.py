@@ -1,4 +1,4 @@
-"""write_files.py ADDRESS EXPORT: writes ten numbered files a second, and keeps the file `journal` open and locked.
+"""file_writer.py ADDRESS EXPORT: writes ten numbered files a second, and keeps the file `journal` open and locked.
 
 Between two files, the program answers each line of its standard input with a line of JSON:
   write        The answer shows that the server has acknowledged a file since the request.
