@@ -20,6 +20,9 @@ export const listNfsEvents = (): string[] =>
     targets.map((target) => `${name}:${target}`),
   );
 
+/** A fault of all nodes lasts this much longer, so that they lose quorum and stop their resources. */
+const timeToLoseQuorumMs = 10_000;
+
 class NfsRound {
   readonly #servers: NfsServers;
   readonly #release: string | undefined;
@@ -42,7 +45,7 @@ class NfsRound {
       return delayKeepalived(servers).then(() => this.#rollBack());
     if (step === 'read-all') {
       this.#readFiles = 0;
-      return this.#judge(0, Number.POSITIVE_INFINITY);
+      return this.#judge(Date.now(), this.#getLimitMs('none'));
     }
     return this.#playEvent(...parseEventStep(step, nfsEvents));
   }
@@ -112,7 +115,7 @@ class NfsRound {
       return (await servers.readNodeStates()).flatMap(({ node, hasDisk }) =>
         hasDisk ? `${node} has mounted the disk without fencing` : [],
       );
-    if (waitsForRepair) return [];
+    if (waitsForRepair) return pause(timeToLoseQuorumMs).then(() => []);
     await servers.askClient('write');
     // The repair must not prevent the fencing of a lost node.
     await servers.cluster.tryRun(await servers.findActiveNode(), 'crm_resource --wait --timeout=60');
