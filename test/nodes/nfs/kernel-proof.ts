@@ -1,11 +1,10 @@
 // Migrates the kernel's NFS server while clients write files. It runs in the user-mode kernel of in-kernel.sh.
-import { readdirSync, readFileSync } from 'node:fs';
-import { getHarnessFilePath } from '../../../src/cli/nodes/installed-programs.ts';
 import { runCommandOrThrow } from '../../../src/cli/nodes/run-command.ts';
 import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
-import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
+import { LiveCluster } from '../harness/live-cluster.ts';
 import { printLine } from '../prove/watch.ts';
 import { installServers, startServers, vip, watchMounts } from './example-cluster.ts';
+import { listFaults } from './kernel-faults.ts';
 import { clientNode, type NfsClient, startClient, tableHead } from './nfs-client.ts';
 
 export interface ProofSettings {
@@ -16,11 +15,9 @@ export interface ProofSettings {
   readonly scripts: string;
   /** True to save the minutes that `check.sh --drill` takes. */
   readonly skipsDrill: boolean;
-  /** True to save the minutes that the death and return of a node take. */
-  readonly skipsDeath: boolean;
+  /** True to save the minutes that the faults of kernel-faults.ts take. */
+  readonly skipsFaults: boolean;
 }
-
-const deathEvent = 'the active node dies, is fenced and returns';
 
 /** Runs the whole proof and returns its failures. The list is empty if the proof succeeds. */
 export async function proveKernelNfs(settings: ProofSettings): Promise<string[]> {
@@ -33,10 +30,8 @@ export async function proveKernelNfs(settings: ProofSettings): Promise<string[]>
   }
 }
 
-async function runEvents(
-  cluster: LiveCluster,
-  { servers, files, scripts, skipsDrill, skipsDeath }: ProofSettings,
-): Promise<string[]> {
+async function runEvents(cluster: LiveCluster, settings: ProofSettings): Promise<string[]> {
+  const { servers, files } = settings;
   // The client needs no cluster, and each daemon slows the kernel down.
   await cluster.run(clientNode, 'systemctl stop pacemaker corosync pcsd pcsd-ruby cron');
   const disk = await createDisk(cluster, Object.keys(files));
@@ -46,9 +41,7 @@ async function runEvents(
   const clients: NfsClient[] = [];
   for (const [version, count] of Object.entries(files))
     clients.push(await startClient(cluster, version, count));
-  const events = listEvents(cluster, servers, scripts, clients).filter(
-    ([event]) => !(skipsDrill && event === 'check.sh --drill') && !(skipsDeath && event === deathEvent),
-  );
+  const events = listEvents(cluster, settings, clients);
   const failures: string[] = [];
   for (const [index, [event, run]] of events.entries()) {
     printLine(`== ${event}`);
@@ -60,7 +53,8 @@ async function runEvents(
       failures.push(`${event}: ${error}`);
       printLine(`${error}`);
     }
-    const [active = ''] = await cluster.findNodesWithAddress(vip);
+    const [active = '', ...further] = await cluster.findNodesWithAddress(vip);
+    if (further.length > 0) failures.push(`${event}: two nodes have the VIP.`);
     printLine(tableHead);
     for (const client of clients)
       failures.push(...(await client.finishEvent(event, (index + 1) / events.length, active)));
@@ -107,8 +101,7 @@ async function createDisk(cluster: LiveCluster, versions: readonly string[]): Pr
 
 function listEvents(
   cluster: LiveCluster,
-  servers: readonly string[],
-  scripts: string,
+  { servers, scripts, skipsDrill, skipsFaults }: ProofSettings,
   clients: readonly NfsClient[],
 ) {
   const [first = '', second = ''] = servers;
@@ -138,40 +131,12 @@ function listEvents(
     await waitForVipOnNode(cluster, vip, second);
     await cluster.run(first, `crm_standby --node ${first} --delete && crm_resource --wait`);
   };
-  const kill = async (): Promise<void> => {
-    const areLocksGone = await cutPower(cluster, second);
-    await waitForVipOnNode(cluster, vip, first);
-    await cluster.run(first, 'crm_resource --wait');
-    printLine((await cluster.run(first, `stonith_admin --history ${second} | grep successful`)).trim());
-    await cluster.powerOn(second);
-    await waitUntil(`${second} is in the cluster again`, 120, async () => {
-      await pause(2000);
-      return (await cluster.run(first, 'crm_mon -1')).includes(`Online: [ ${servers.join(' ')} ]`);
-    });
-    await cluster.run(first, 'crm_resource --wait');
-    if (!areLocksGone) throw new Error('Locks have survived in the shared kernel, so "held" proves nothing.');
-  };
   return [
     ['migrate.sh', migrate],
     ['the restart that MIGRATION.md asks for', restart],
     ['a planned move', move],
-    [deathEvent, kill],
-    ['check.sh --drill', () => runScript('check.sh --drill')],
+    ...(skipsFaults ? [] : listFaults(cluster, servers)),
+    ...(skipsDrill ? [] : [['check.sh --drill', () => runScript('check.sh --drill')] as const]),
     ['rollback.sh', () => runScript('rollback.sh')],
   ] as const;
-}
-
-/**
- * Switches a node off. All nodes share one kernel, in which the node's NFS threads and their locks would survive. The
- * function removes them too. Returns true if no lock on the shared disk is left.
- */
-async function cutPower(cluster: LiveCluster, node: string): Promise<boolean> {
-  const inside = `'${getHarnessFilePath('inside.sh')}'`;
-  await cluster.runNetworkScript(`${inside} cable ${node} down
-    ${inside} enter ${node} sh -c 'echo /data >/proc/fs/nfsd/unlock_filesystem'
-    ${inside} power-off ${node}
-    nsenter --net=/run/netns/${node} unshare --mount sh -ec 'mount -t nfsd nfsd /proc/fs/nfsd; echo 0 >/proc/fs/nfsd/threads'`);
-  printLine(`File systems that the kernel still has: ${readdirSync('/proc/fs/ext4').join(', ') || 'none'}`);
-  // 07 is the major number of loop devices.
-  return !/ 07:\w+:/.test(readFileSync('/proc/locks', 'utf8'));
 }

@@ -1,4 +1,4 @@
-// npm run tool -- prove:nfs [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-death]: migrates
+// npm run tool -- prove:nfs [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-faults]: migrates
 // the example of docs/guide/nfs.md in a user-mode kernel while clients of NFS 4.2 and NFS 3 write files.
 // A version with 0 files has no client. Run it as root.
 import { spawnSync } from 'node:child_process';
@@ -33,14 +33,14 @@ async function main(): Promise<number> {
       files: { type: 'string', default: '100000' },
       'files-v3': { type: 'string', default: '10000' },
       'skip-drill': { type: 'boolean', default: false },
-      'skip-death': { type: 'boolean', default: false },
+      'skip-faults': { type: 'boolean', default: false },
       scripts: { type: 'string' },
     },
   });
   const counts = [['4.2', values.files] as const, ['3', values['files-v3']] as const];
   if (!/^[23]$/.test(values.nodes) || counts.some(([, count]) => !/^\d{1,6}$/.test(count))) {
     printLine(
-      'usage: npm run tool -- prove:nfs [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-death]',
+      'usage: npm run tool -- prove:nfs [--nodes 2|3] [--files N] [--files-v3 N] [--skip-drill] [--skip-faults]',
     );
     return 2;
   }
@@ -59,7 +59,7 @@ async function main(): Promise<number> {
     files,
     scripts: values.scripts,
     skipsDrill: values['skip-drill'],
-    skipsDeath: values['skip-death'],
+    skipsFaults: values['skip-faults'],
   });
   printLine(failures.length === 0 ? 'The proof has succeeded.' : `FAILED:\n${failures.join('\n')}`);
   return failures.length === 0 ? 0 : 1;
