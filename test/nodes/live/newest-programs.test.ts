@@ -4,12 +4,18 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { getCachePath } from '../../../src/cli/nodes/installed-programs.ts';
 import { buildImageOnce, getNodeImagePath } from '../../../src/cli/nodes/node-image.ts';
 import { administrator } from '../harness/company-nodes.ts';
-import { type Setup, startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import {
+  type Setup,
+  startKeepalived,
+  waitForVipOnNode,
+  waitForVipsOnNodes,
+} from '../harness/keepalived-nodes.ts';
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 import { Workstation } from '../harness/workstation.ts';
 import { setup as setupWithCheck, vip } from '../other-systems/imitated-system.ts';
+import { beginHangingRestart, endHangingRestart } from '../services/hanging-restart.ts';
 
 const getPath = (name: string) => fileURLToPath(new URL(`../other-systems/${name}`, import.meta.url));
 const notifyScript = '/etc/keepalived/notify.sh';
@@ -102,6 +108,33 @@ describe.skipIf(!canRunClusterTests())('a pair with Debian sid, uutils and sudo-
     await waitForMaster('lb1');
     await cluster.run('lb1', 'crm_resource --wait');
     await runWithoutPingLoss('check.sh');
+  });
+
+  // On Debian 12, `prove:services --managed` waits for 80 s in this situation.
+  it('fails over at once while the restart of a managed unit hangs on the standby', async () => {
+    for (const node of cluster.nodes)
+      await cluster.writeFile(
+        node,
+        '/etc/systemd/system/idle.service',
+        '[Service]\nExecStart=sleep infinity\n',
+      );
+    await cluster.runOnAll('systemctl daemon-reload');
+    await cluster.run(
+      'lb1',
+      'pcs resource create idle systemd:idle op monitor interval=2s clone; crm_resource --wait',
+    );
+    await beginHangingRestart(cluster, 'lb2', 'idle', 2);
+    const beganMs = Date.now();
+    await cluster.run('lb1', 'systemctl stop nginx');
+    await waitForVipsOnNodes(cluster, new Map([[vip, 'lb2']]), 120);
+    const failoverMs = Date.now() - beganMs;
+    const state = await cluster.run('lb2', 'systemctl show -P ActiveState idle; pacemakerd --version');
+    process.stdout.write(`The failover has taken ${failoverMs} ms. ${state}`);
+    await endHangingRestart(cluster, 'lb2', 'idle');
+    await cluster.run('lb1', 'systemctl start nginx; pcs resource delete idle');
+    await waitForMaster('lb1');
+    expect(state).toMatch(/^activating/);
+    expect(failoverMs).toBeLessThan(10_000);
   });
 
   it('is rolled back', async () => {

@@ -14,6 +14,7 @@ import {
   listFilesOfSlowNode,
   pair,
   readServiceActions,
+  type ServiceAction,
   slowServices,
   slowUnits,
   startSlowPair,
@@ -29,7 +30,7 @@ const migration = new Migration(migrated, variant, listFilesOfSlowNode);
 /** A service answers in the end if it has done so for longer than mayfly lives. */
 const steadyMs = 6000;
 
-async function observe(sinceMs: number, actions: readonly Period[] = []) {
+async function observe(sinceMs: number, actions: readonly ServiceAction[] = []) {
   const [before, after] = await Promise.all([readOutages(reference), readOutages(migrated)]);
   const describe = (outages: readonly Period[]): Observation => ({
     failedMs: measureOverlapMs(sinceMs, outages),
@@ -37,8 +38,17 @@ async function observe(sinceMs: number, actions: readonly Period[] = []) {
   });
   return slowServices.map(({ unit, vip }) => {
     const [keepalived, pacemaker] = [describe(before(vip)), describe(after(vip))];
-    const verdict = judgeService(keepalived, pacemaker, measureOverlapMs(sinceMs, after(vip), actions));
-    return { unit, keepalived, pacemaker, verdict };
+    const measureWaitMs = (...waits: readonly ServiceAction[]): number =>
+      measureOverlapMs(
+        sinceMs,
+        after(vip),
+        waits.map(({ period }) => period),
+      );
+    const verdict = judgeService(keepalived, pacemaker, measureWaitMs(...actions));
+    const waits = actions
+      .filter((action) => verdict === 'held up' && measureWaitMs(action) > 1000)
+      .map((action) => `, ${measureWaitMs(action)} ms during the ${action.name}`);
+    return { unit, keepalived, pacemaker, verdict, waits };
   });
 }
 
@@ -62,8 +72,8 @@ async function play(
   const format = ({ failedMs, answersInTheEnd }: Observation): string =>
     `${failedMs} ms${answersInTheEnd ? '' : ' and down'}`;
   const results = await observe(sinceMs, actions);
-  for (const { unit, keepalived, pacemaker, verdict } of results) {
-    const text = `${unit}: Keepalived ${format(keepalived)}, Pacemaker ${format(pacemaker)} (${verdict})`;
+  for (const { unit, keepalived, pacemaker, verdict, waits } of results) {
+    const text = `${unit}: Keepalived ${format(keepalived)}, Pacemaker ${format(pacemaker)} (${verdict}${waits.join('')})`;
     if (keepalived.failedMs + pacemaker.failedMs > 0) check(verdict === 'ok' || verdict === 'held up', text);
   }
   if (results.some(({ verdict }) => verdict === 'slow' || verdict === 'down'))

@@ -1,7 +1,10 @@
 import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
 import { rebootDelayMs } from '../../../src/plan/failover-time.ts';
 import { waitForExit } from '../data/data-nodes.ts';
+import { waitForVipsOnNodes } from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
+import { handWrittenMonitorIntervalS } from './hand-written-cluster.ts';
+import { beginHangingRestart, endHangingRestart } from './hanging-restart.ts';
 import { checkTimeoutS, openConnections, services, waitForServicesOn } from './service-pair.ts';
 
 export type System = 'Keepalived' | 'Pacemaker';
@@ -29,6 +32,10 @@ export interface PlayedEvent {
   readonly unmanagedMs?: number;
   /** True if systemd keeps restarting the units. For managed units, the report names a further delay. */
   readonly isCrashLoop?: true;
+  /** True if the event is played only with managed units. */
+  readonly needsManagedUnits?: true;
+  /** True if managed units must fare no worse than in a cluster that was written by hand. */
+  readonly isAlsoPlayedByHand?: true;
   /** True if Pacemaker must move no VIP and restart no service. */
   readonly isHarmless?: true;
   /** True if Pacemaker may record a failed action. */
@@ -139,6 +146,7 @@ export const events: readonly PlayedEvent[] = [
     title: 'seven crashes, 9 s apart',
     failsService: true,
     finding: /haproxy keeps crashing/,
+    isAlsoPlayedByHand: true,
     // Like a request that crashes the service, each crash hits the node that holds the VIP by then.
     cause: async (scene) => {
       const crashes = services.map(
@@ -150,6 +158,23 @@ export const events: readonly PlayedEvent[] = [
       );
     },
     repair: (scene) => runOnAll(scene, `systemctl reset-failed ${units}`),
+  },
+  {
+    title: 'a failover while a restart hangs on the standby',
+    estimate: 'failedWeightedCheck',
+    isCrashLoop: true,
+    failsService: true,
+    needsManagedUnits: true,
+    isAlsoPlayedByHand: true,
+    prepare: ({ cluster, next }) => beginHangingRestart(cluster, next, 'nginx', handWrittenMonitorIntervalS),
+    cause: async ({ cluster, active, next }) => {
+      await cluster.run(active, `echo nonsense >>/etc/haproxy/haproxy.cfg; ${signal('KILL', 'haproxy')}`);
+      await waitForVipsOnNodes(cluster, new Map([[services[1].vip, next]]), 180);
+    },
+    repair: async (scene) => {
+      await endHangingRestart(scene.cluster, scene.next, 'nginx');
+      await scene.cluster.run(scene.active, `${fixConfigurations}; systemctl start haproxy || :`);
+    },
   },
   {
     title: 'a start after a bad configuration on all nodes',

@@ -1,4 +1,5 @@
-// Plays the events of events.ts on one pair, first under Keepalived and then under Pacemaker.
+// Plays the events of events.ts on one pair, first under Keepalived and then under Pacemaker. Managed units are then
+// compared with a cluster that is written by hand.
 import { estimateCrashLoopDelayMs } from '../../../src/emit/report/unit-delays.ts';
 import { estimateDowntimeByEvent } from '../../../src/plan/downtime-by-event.ts';
 import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
@@ -10,6 +11,7 @@ import { EventLog, type EventRow } from '../prove/event-row.ts';
 import { publishResults } from '../prove/measured-page.ts';
 import { printLine } from '../prove/watch.ts';
 import { events, type PlayedEvent, type Scene, type System, waitForIdleHost } from './events.ts';
+import { buildClusterByHand } from './hand-written-cluster.ts';
 import { allowanceMs } from './judge.ts';
 import { Migration } from './migration.ts';
 import { check, clusterName, machines, options, release, variant } from './options.ts';
@@ -28,9 +30,18 @@ const migration = new Migration(cluster, variant, (node) => listFilesOfNode(vari
 
 const rows: EventRow[] = [];
 const outagesOfKeepalived = new Map<string, Outage>();
+const outagesOfPacemaker = new Map<string, Outage>();
+const chosen = events.filter(
+  ({ title, needsManagedUnits }) =>
+    new RegExp(options.only).test(title) && (variant.isManaged || !needsManagedUnits),
+);
 
 /** Runs an event, and adds a row for each service to the results. */
-async function measure(system: System, event: string, run: () => Promise<unknown>): Promise<Outage> {
+async function measure(
+  system: System | 'By hand',
+  event: string,
+  run: () => Promise<unknown>,
+): Promise<Outage> {
   const outage = await measureOutage(cluster, `${system}, ${event}`, () =>
     run().catch((error: Error) => check(false, `${event}: ${error.message}`)),
   );
@@ -84,6 +95,14 @@ async function waitUntilWhole(system: System): Promise<string> {
   return gatherVips(system);
 }
 
+async function repair(event: PlayedEvent, scene: Scene): Promise<void> {
+  await event.repair?.(scene);
+  // Pacemaker counts a start as failed if a cleanup interrupts it, so the manual waits first.
+  if (scene.system === 'Pacemaker' && event.failsService)
+    await cluster.run(scene.active, 'crm_resource --wait --timeout=120; pcs resource cleanup');
+  await waitUntilWhole(scene.system);
+}
+
 async function play(system: System, event: PlayedEvent, plan: Plan): Promise<void> {
   const { title, estimate, checkMs = 0, unmanagedMs = 0, finding } = event;
   const active = await gatherVips(system);
@@ -97,13 +116,7 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
     const { status, stdout } = await migration.run('check.sh');
     check(status === 1 && finding.test(stdout), `${title}: check.sh reports that ${finding.source}`);
   }
-  const recovery = await measure(system, `the end of ${title}`, async () => {
-    await event.repair?.(scene);
-    // Pacemaker counts a start as failed if a cleanup interrupts it, so the manual waits first.
-    if (system === 'Pacemaker' && event.failsService)
-      await cluster.run(active, 'crm_resource --wait --timeout=120; pcs resource cleanup');
-    await waitUntilWhole(system);
-  });
+  const recovery = await measure(system, `the end of ${title}`, () => repair(event, scene));
   // After a split brain, the client may still send to the node that has given up the VIP.
   await cluster.run('client', 'ip neighbour flush all');
   if (system === 'Keepalived') {
@@ -111,6 +124,7 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
     if (event.splitsKeepalived) check(failure.twoOwnersMs > 1000, `${title} splits the brain of Keepalived`);
     return;
   }
+  outagesOfPacemaker.set(title, failure);
   const loopMs = event.isCrashLoop ? estimateCrashLoopDelayMs(plan) : 0;
   const limitMs = (outagesOfKeepalived.get(title)?.failedMs ?? Infinity) + allowanceMs + loopMs;
   checkTime(failure.failedMs <= limitMs, title, failure, `the limit is ${limitMs}`);
@@ -156,7 +170,6 @@ async function runUnnoticedScript(script: 'migrate.sh' | 'rollback.sh', unitStat
 
 /** Plays the events under both systems, and leaves the pair under Keepalived. */
 async function playRound(): Promise<void> {
-  const chosen = events.filter(({ title }) => new RegExp(options.only).test(title));
   let plan = await migration.translate(release);
   const ownSettings = await readUnits('Restart,RestartUSec,DropInPaths');
   if (!options['without-keepalived']) for (const event of chosen) await play('Keepalived', event, plan);
@@ -174,11 +187,25 @@ async function playRound(): Promise<void> {
   check(settings === ownSettings, `rollback.sh: the units have their own settings: ${settings}`);
 }
 
+async function compareWithClusterByHand(compared: readonly PlayedEvent[]): Promise<void> {
+  await buildClusterByHand(cluster, nodes);
+  const scene: Scene = { cluster, system: 'Pacemaker', nodes, active: 'lb1', next: 'lb2' };
+  for (const event of compared) {
+    await event.prepare?.(scene);
+    const { failedMs } = await measure('By hand', event.title, () => event.cause(scene));
+    const migrated = outagesOfPacemaker.get(event.title) as Outage;
+    checkTime(migrated.failedMs <= failedMs, event.title, migrated, `by hand for ${failedMs}`);
+    await repair(event, scene);
+  }
+}
+
 try {
   await startServicePair(cluster, variant);
   // The moment of a failure changes its downtime by about a second, so one round is not enough for the manual.
   for (let round = 0; round < (options.record ? 3 : 1); round++) await playRound();
   if (options.record) publishResults('advised', rows);
+  const compared = chosen.filter((event) => event.isAlsoPlayedByHand);
+  if (variant.isManaged && variant.preempts && compared.length > 0) await compareWithClusterByHand(compared);
 } finally {
   migration.remove();
   await cluster.destroy();

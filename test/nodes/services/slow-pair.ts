@@ -80,20 +80,30 @@ Restart=on-failure\n${settings}\n[Install]\nWantedBy=multi-user.target\nAlias=ol
 /** Pacemaker gives up a monitor after its timeout and cluster-delay. */
 const longestMonitorMs = 80_000;
 
+export interface ServiceAction {
+  readonly name: string;
+  readonly period: Period;
+}
+
 /**
  * Returns the periods in which Pacemaker has waited for the start or stop of a service. If systemd has begun that, it
  * waits for a monitor whose result is `pending`.
  */
-export async function readServiceActions(cluster: LiveCluster): Promise<Period[]> {
+export async function readServiceActions(cluster: LiveCluster): Promise<ServiceAction[]> {
   const pattern = `(execution|Result) of (start|stop|monitor) operation for (${slowUnits.replaceAll(' ', '|')}) on (lb.)`;
   const command = `journalctl -t pacemaker-controld -o short-unix | grep -E '${pattern}' | grep -v ': pending' || :`;
   const logs = await Promise.all(pair.map((node) => cluster.run(node, command)));
   const entries = [...logs.join('').matchAll(new RegExp(`^(\\S+) .*${pattern}`, 'gm'))].map(
-    ([, time, kind, ...action]) => ({ timeMs: Number(time) * 1000, kind, action: action.join() }),
+    ([, time, kind, verb, unit, node]) => ({
+      timeMs: Number(time) * 1000,
+      kind,
+      action: `${verb} of ${unit} on ${node}`,
+    }),
   );
-  return entries.flatMap(({ timeMs, kind, action }, index): Period[] => {
+  return entries.flatMap(({ timeMs, kind, action }, index): ServiceAction[] => {
     const result = entries.slice(index + 1).find((entry) => entry.action === action);
     const latestMs = action.startsWith('monitor') ? timeMs + longestMonitorMs : Infinity;
-    return kind === 'execution' ? [[timeMs, Math.min(result?.timeMs ?? Infinity, latestMs)]] : [];
+    const period: Period = [timeMs, Math.min(result?.timeMs ?? Infinity, latestMs)];
+    return kind === 'execution' ? [{ name: action, period }] : [];
   });
 }
