@@ -32,6 +32,8 @@ export interface PlayedEvent {
   readonly unmanagedMs?: number;
   /** True if systemd keeps restarting the units. For managed units, the report names a further delay. */
   readonly isCrashLoop?: true;
+  /** How often a service without `Restart=` crashes. If it is managed, each crash costs a failover and a failback. */
+  readonly crashes?: number;
   /** True if the event is played only with managed units. */
   readonly needsManagedUnits?: true;
   /** True if managed units must fare no worse than in a cluster that was written by hand. */
@@ -146,6 +148,7 @@ export const events: readonly PlayedEvent[] = [
     title: 'seven crashes, 9 s apart',
     failsService: true,
     finding: /haproxy keeps crashing/,
+    crashes: 7,
     isAlsoPlayedByHand: true,
     // Like a request that crashes the service, each crash hits the node that holds the VIP by then.
     cause: async (scene) => {

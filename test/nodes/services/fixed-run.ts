@@ -58,14 +58,10 @@ function checkTime(isMet: boolean, label: string, { failedMs }: Outage, limit: s
   else check(isMet, text);
 }
 
-function checkEstimate(
-  plan: Plan,
-  label: string,
-  outage: Outage,
-  name: FailoverEventName,
-  furtherMs = 0,
-): void {
-  const limitMs = (estimateDowntimeByEvent(plan)?.[name].pacemakerRequestsMs ?? 0) + furtherMs;
+const estimateMs = (plan: Plan, name: FailoverEventName): number =>
+  estimateDowntimeByEvent(plan)?.[name].pacemakerRequestsMs ?? 0;
+
+function checkEstimate(label: string, outage: Outage, limitMs: number): void {
   checkTime(isWithinLimit(outage.failedMs, limitMs), label, outage, `the estimate is ${limitMs}`);
 }
 
@@ -127,15 +123,25 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
   outagesOfPacemaker.set(title, failure);
   const loopMs = event.isCrashLoop ? estimateCrashLoopDelayMs(plan) : 0;
   const limitMs = (outagesOfKeepalived.get(title)?.failedMs ?? Infinity) + allowanceMs + loopMs;
-  checkTime(failure.failedMs <= limitMs, title, failure, `the limit is ${limitMs}`);
+  if (event.crashes && variant.isManaged)
+    checkEstimate(
+      title,
+      failure,
+      event.crashes * (estimateMs(plan, 'failedCheck') + estimateMs(plan, 'failback')),
+    );
+  else checkTime(failure.failedMs <= limitMs, title, failure, `the limit is ${limitMs}`);
   // With nopreempt, the checks have no weights.
   const row = !variant.preempts && estimate === 'failedWeightedCheck' ? 'failedCheck' : estimate;
   if (row && (variant.isManaged || row !== 'failedService'))
-    checkEstimate(plan, title, failure, row, checkMs + (variant.isManaged ? loopMs : unmanagedMs));
+    checkEstimate(
+      title,
+      failure,
+      estimateMs(plan, row) + checkMs + (variant.isManaged ? loopMs : unmanagedMs),
+    );
   if (event.isHarmless)
     check((await readProcessesAndStarts()) === before, `${title}: nothing moves or restarts`);
   if (event.isHarmless) check(recovery.failedMs === 0, `the end of ${title}: no request fails`);
-  else checkEstimate(plan, `the end of ${title}`, recovery, 'failback');
+  else checkEstimate(`the end of ${title}`, recovery, estimateMs(plan, 'failback'));
   check(failure.twoOwnersMs + recovery.twoOwnersMs === 0, `${title}: no VIP is on two nodes`);
   if (!event.failsService) check(failedActions === '', `${title}: no action fails ${failedActions}`);
 }
