@@ -24,6 +24,7 @@ import { listOwnPrograms } from '../report/installed.ts';
 import { describeInterfaces } from '../report/instances.ts';
 import { summarizePartition } from '../report/quorum.ts';
 import { nameFeaturesOutsideStableTier } from '../report/tiers.ts';
+import { describeDelaysByUnits } from '../report/unit-delays.ts';
 import { wrapAfterLabel } from './change-table.ts';
 
 const labelWidth = 10;
@@ -186,8 +187,11 @@ function listRisksToData(plan: Plan): string[] {
 }
 
 function listRisksOfCluster(plan: Plan): Sentence[] {
+  const delays = describeDelaysByUnits(plan) ?? undefined;
   return [
     ...listNewOutages(plan).map(({ text }) => text),
+    delays &&
+      `A hanging unit, even on the standby, delays a failover by up to ${delays.action} (${delays.crashLoop} for a restart by systemd, before Pacemaker 3.0.1).`,
     listDroppedVips(plan).length > 0 &&
       'Packets to VIPs with vrrp_strict or no_accept are dropped, as keepalived.conf demands. These VIPs may answer today.',
     plan.balancers?.[0]?.keeper === 'keepalived' &&

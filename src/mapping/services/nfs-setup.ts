@@ -39,7 +39,7 @@ function buildSystemdDropInForGanesha(service: GaneshaService): PlanFile[] {
 
 /**
  * Describes how long NFS clients wait after a failover. The times were measured with NFS-Ganesha 4.3 and 6.5 and
- * NFSv4.1 clients.
+ * NFSv4.1 clients. After a start within the grace period, the server counts each client twice, and waits for both.
  */
 export function describeNfsClientDowntime(name: string, service: GaneshaService): string {
   const restart =
@@ -49,7 +49,8 @@ export function describeNfsClientDowntime(name: string, service: GaneshaService)
   return (
     ` ${restart} With \`Lease_Lifetime = 10;\` in the NFSv4 block of /etc/ganesha/ganesha.conf, clients ` +
     'can write again 8 to 14 s after the server has moved. With the default of 60 they wait longer. If a ' +
-    'client has disappeared without unmounting, or uses NFSv4.0, all clients wait for Grace_Period (90 s).'
+    'client has disappeared without unmounting, or uses NFSv4.0, all clients wait for Grace_Period (90 s). ' +
+    'They also do if the server starts again before they can write.'
   );
 }
 

@@ -50,6 +50,17 @@ it('the first lines say how many nodes or votes the cluster needs', () => {
   expect(readSummary(judgeNodes({}).plan)).not.toContain(' needs ');
 });
 
+it('the first lines name the time for which a managed unit can hold up a failover', () => {
+  const pair = renderVrrpPair({
+    before: 'vrrp_script web {\nscript "/usr/bin/pidof nginx"\n}\n',
+    lines: 'track_script {\nweb\n}',
+  });
+  expect(readSummary(planNodes(pair, { manageServices: true }).plan)).toMatch(
+    /Risks .*delays a failover by up to 100 s \(80 s for a restart by systemd, before Pacemaker 3.0.1\)/,
+  );
+  expect(readSummary(planNodes(pair).plan)).not.toContain('hanging unit');
+});
+
 it('the first lines give the existing problems in words, and a split brain first', () => {
   const strict = renderVrrpPair({ before: 'global_defs {\nvrrp_strict\n}\n' });
   const otherId = { ...strict, lb2: strict.lb2.replace(/virtual_router_id \d+/, 'virtual_router_id 9') };
