@@ -191,9 +191,10 @@ export const forms: Readonly<Record<string, Form>> = {
     listInstanceLines: () => [
       [
         'nopreempt',
-        `notify_master "/bin/sh -c 'mount /data; systemctl start nfs-ganesha'"`,
+        // With script security, the Keepalived of Debian 13 refuses a path that leads through the link /bin.
+        `notify_master "/usr/bin/sh -c 'mount /data; systemctl start nfs-ganesha'"`,
         ...['backup', 'fault', 'stop'].map(
-          (role) => `notify_${role} "/bin/sh -c 'systemctl stop nfs-ganesha; umount /data'"`,
+          (role) => `notify_${role} "/usr/bin/sh -c 'systemctl stop nfs-ganesha; umount /data'"`,
         ),
       ],
     ],
