@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { planNodes } from '../memory-tree.ts';
+import { renderVrrpPair } from '../vrrp-instance.ts';
 import { checkBlock, trackCheck, translateScriptPair } from './script-pair.ts';
 
 it.each([
@@ -17,6 +19,16 @@ it.each([
 ])('the check `%s` reveals the databases %j', (script, products) => {
   const files = { 'main.sh': `#!/bin/sh\n${script}\n` };
   const { plan } = translateScriptPair({ lines: [trackCheck], blocks: checkBlock, files });
+  expect((plan.databases ?? []).map(({ product }) => product)).toEqual(products);
+});
+
+it.each([
+  [['10.0.0.11'], ['MySQL or MariaDB']],
+  [['10.0.0.11', '10.0.0.12'], []],
+])('a virtual server on port 3306 with the real servers %j reveals the databases %j', (servers, products) => {
+  const blocks = servers.map((server) => `real_server ${server} 3306 {\n}\n`).join('');
+  const before = `virtual_server 192.0.2.10 3306 {\nlb_algo rr\nlb_kind DR\nprotocol TCP\n${blocks}}\n`;
+  const { plan } = planNodes(renderVrrpPair({ addresses: ['192.0.2.10/24'], before }));
   expect((plan.databases ?? []).map(({ product }) => product)).toEqual(products);
 });
 

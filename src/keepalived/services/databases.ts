@@ -71,8 +71,10 @@ export function findDatabases(
     const ofGalera = product === 'MySQL or MariaDB' && mentions.find(({ text }) => galera.test(text));
     if (ofGalera) return [{ product, isGalera: true, from: ofGalera.from }];
     const named = mentions.filter(({ text }) => pattern.test(text));
+    // With several real servers, the clients are spread on purpose, and the VIPs do not choose their database.
     const balanced = virtualServers.find(
-      ({ service }) => service.kind === 'address' && service.port === port,
+      ({ service, realServers }) =>
+        service.kind === 'address' && service.port === port && realServers.length < 2,
     );
     const from = named[0]?.from ?? balanced?.directive;
     if (!from) return [];
