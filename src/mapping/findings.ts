@@ -161,6 +161,9 @@ export const pacemakerFindings = defineMessageTypes({
     You did not give kp2pcm the configuration of this node. If all given nodes have virtual servers,
     it gets the health checker of the first one, and otherwise none. Preflight stops if its keepalived.conf
     does not match that assumption.`,
+  serversWithoutVip: `KP737 warning: no virtual server has the address of a VIP
+    Keepalived's sample file has such blocks, and many configurations still contain them. The plan treats the nodes
+    as load balancers all the same. If the addresses reach the nodes in another way, such as a route, accept the warning.`,
   lostOnLdirectord: `KP342 warning: ldirectord does this differently
     ldirectord has fewer features than Keepalived. For example, it uses one kind of check for all real servers of
     a service, it counts time in whole seconds, and it has no quorum of real servers. The message explains what

@@ -30,6 +30,7 @@ import {
 import { getDefaultTranslationOfKeyword, isLvsHealthCheckerSetting } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { Rule, RuleContext } from '../rule.ts';
+import { reportVirtualServersWithoutVip } from './unused-servers.ts';
 
 const name = 'virtual-server';
 
@@ -37,7 +38,7 @@ export const virtualServer: Rule = {
   name,
   sentence:
     'a virtual_server stays with Keepalived, which keeps running on the same nodes as a health checker without VRRP',
-  translateToPacemaker({ cluster, options }) {
+  translateToPacemaker({ cluster, options, groups }) {
     const { configurations } = cluster;
     const lvsConfigs = configurations.filter(({ virtualServers }) => virtualServers.length > 0);
     const unusedPasswords = configurations
@@ -49,7 +50,9 @@ export const virtualServer: Rule = {
       'not-needed',
       'This setting is only for the health checks of a virtual_server, and there is no virtual_server.',
     );
-    if (options.lvs === 'ldirectord' || lvsConfigs.length === 0) return { outcomes: passwordOutcomes };
+    const diagnostics = reportVirtualServersWithoutVip(lvsConfigs, groups);
+    if (options.lvs === 'ldirectord' || lvsConfigs.length === 0)
+      return { outcomes: passwordOutcomes, diagnostics };
     const peers = listBalancingPeers(cluster);
     return [
       ...lvsConfigs.map(generateLvsHealthCheckerConfig),
@@ -61,6 +64,7 @@ export const virtualServer: Rule = {
             ? [unitFile]
             : lvsConfigs.map(({ node }) => ({ node, ...unitFile })),
         outcomes: passwordOutcomes,
+        diagnostics,
       },
       warnAboutNodesWithoutKeepalivedConf(lvsConfigs, cluster),
     ];
