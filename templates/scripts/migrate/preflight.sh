@@ -239,7 +239,8 @@ run_preflight_step() {
   for resource in "${!placeholders[@]}"; do
     # Report a VIP that the user has put on lo, as LVS real servers need, because the cutover would delete it there.
     if [[ ! -e $WORK_DIR/pushed ]]; then
-      problem "${plan["address $resource"]} is on lo of ${placeholders[$resource]}, and the cutover would remove it."
+      problem "${plan["address $resource"]} is on lo of ${placeholders[$resource]}, and the cutover would remove it." \
+        "If that node is also a real server of LVS, kp2pcm cannot migrate it. Otherwise delete the address from lo."
     fi
   done
   for node in "${nodes[@]}"; do
