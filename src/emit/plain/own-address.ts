@@ -5,6 +5,7 @@ import { copyScriptPart, copyShellFunctions } from './copied-functions.ts';
 export function collectValuesForOwnAddress(plan: Plan) {
   return {
     fencing: plan.cluster.fencing === 'none' ? 'unfenced' : 'fenced',
+    tokenMs: plan.cluster.fencing === 'devices' && `${plan.cluster.tokenMs}`,
     code: [
       copyScriptPart('own-address-files'),
       copyScriptPart('own-address-program'),

@@ -6,10 +6,14 @@ print_sysctl_file() {
 }
 
 # If Corosync crashes in a cluster without fencing, that node keeps its VIPs and another node starts them too. Debian
-# does not restart Corosync by default.
-print_corosync_drop_in() { # fenced|unfenced
+# does not restart Corosync by default. A fenced node that boots within 2.2 tokens hears of its own fencing, and stops.
+print_corosync_drop_in() { # fenced|unfenced [TOKEN-IN-MS, with fencing devices]
+  local wait=$((${2:-0} * 22 / 10000 + 3))
   printf '%s\n' '[Unit]' Wants=kp2pcm-own-address.service
   if [[ $1 == unfenced ]]; then printf '%s\n' '[Service]' Restart=on-failure RestartSec=1s; fi
+  if [[ -z ${2:-} ]]; then return 0; fi
+  printf '%s\n' '[Service]' "TimeoutStartSec=$((wait + 90))" \
+    "ExecStartPre=/bin/sh -c 'while [ \$\$(ps -o etimes= -p 1) -lt $wait ]; do sleep 1; done'"
 }
 
 print_own_address_unit() {

@@ -13,16 +13,17 @@ warn_of_missing_own_address_service() {
 }
 
 install_own_address_files() {
-  local node fencing=unfenced
+  local node fencing=unfenced token=
   install_file /etc/sysctl.d/60-kp2pcm.conf 644 < <(print_sysctl_file)
   run on_nodes "${nodes[*]}" sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/promote_secondaries'
   if [[ -z ${device_host:-} && -e $WORK_DIR/quorum-device ]]; then run on_nodes "${nodes[*]}" node_unpin_quorum_device; fi
   if is_cluster_of_administrator; then return 0; fi
   if plan_has_fencing; then fencing=fenced; fi
+  if [[ " ${plan[*]}" == *' stonith:'* ]]; then token=$TOKEN; fi
   for node in "${nodes[@]}"; do install_own_address_settings "$node"; done
   install_file /usr/local/sbin/kp2pcm-own-address 755 < <(print_own_address_program)
   install_file /etc/systemd/system/kp2pcm-own-address.service 644 < <(print_own_address_unit)
-  install_file /etc/systemd/system/corosync.service.d/kp2pcm.conf 644 < <(print_corosync_drop_in "$fencing")
+  install_file /etc/systemd/system/corosync.service.d/kp2pcm.conf 644 < <(print_corosync_drop_in "$fencing" "$token")
   run on_nodes "${nodes[*]}" systemctl restart kp2pcm-own-address.service
 }
 

@@ -132,6 +132,12 @@ export const nfsEvents: Readonly<Record<string, NfsEvent>> = {
   'full-disk': adopt('full-disk', 'none', ['active']),
   'cluster-upgrade': adopt('cluster-upgrade', 'move', ['active']),
   'network-restart': adopt('network-restart', 'failed-service', ['both']),
+  // The manual's test of a device. The node boots before the others have noticed that it was gone.
+  fence: {
+    cause: ({ cluster }, node) => cluster.run(getPeer(node), `pcs stonith fence ${node}`),
+    pause: 'death',
+    targets: ['active'],
+  },
   // Like an interactive shell, this one ignores SIGTERM.
   'busy-disk': {
     ...standby,
