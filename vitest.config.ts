@@ -7,11 +7,18 @@ import { runsEverything } from './test/all-inputs.ts';
 import { runsInCi } from './test/nodes/live/in-ci.ts';
 import { SlowFilesFirst } from './test/slow-files-first.ts';
 
-// The tests run much code a few times each. With its defaults, V8 spends about a quarter of their time on compiling
-// that code again and on collecting garbage. The worker threads share these flags.
-setFlagsFromString('--no-flush-bytecode --min-semi-space-size=64');
-// Later releases of Node do not have this flag.
-if (process.version.startsWith('v20.')) setFlagsFromString('--interrupt-budget=2000000');
+/**
+ * The tests run much code a few times each. With its defaults, V8 spends about a quarter of their time on compiling
+ * that code again and on collecting garbage.
+ */
+const v8Flags = [
+  '--no-flush-bytecode',
+  '--min-semi-space-size=64',
+  // Later releases of Node do not have this flag.
+  ...(process.version.startsWith('v20.') ? ['--interrupt-budget=2000000'] : []),
+];
+// The worker threads share the flags of this process.
+setFlagsFromString(v8Flags.join(' '));
 
 const real = 'test/**/*.real.test.ts';
 /** These tests mostly wait, and must keep pace with timers of a few seconds in Keepalived, the agents and the scripts. */
@@ -59,6 +66,7 @@ const commonForRealPrograms = {
   ...common,
   // A program that one thread starts would hold open the script that another one has written and runs (ETXTBSY).
   pool: 'forks',
+  execArgv: v8Flags,
   testTimeout: 900_000,
   hookTimeout: 900_000,
 } as const;
