@@ -5,13 +5,16 @@ import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
 const workplace = useTemporaryDirectory();
 
-/** Stands in for ssh. The host is a set of namespaces, with the read-only files below hosts/HOST and no other network. */
+/**
+ * Stands in for ssh. The host is a set of namespaces, with the read-only files below hosts/HOST and no other network.
+ * The jobs and units of this machine are hidden, because `collect` would search them for several seconds in each run.
+ */
 const mockSsh = `#!/bin/bash
 host=\${1#*@}; shift
 [[ -d hosts/$host ]] || { echo "ssh: connect to host $host port 22: No route to host" >&2; exit 255; }
 exec unshare --mount --uts --net --pid --fork --kill-child --mount-proc bash --norc -c '
   for directory in /etc/keepalived /usr/local; do mkdir -p "hosts/$0$directory"; mount -r --bind "hosts/$0$directory" $directory || exit; done
-  mount -t tmpfs none /run || exit
+  for directory in /run /etc/cron.*/ /{etc,lib}/systemd/system; do [[ ! -d $directory ]] || mount -t tmpfs none $directory || exit; done
   hostname "$0"; ip link add eth0 type veth; ip address add "192.0.2.\${0: -1}/24" dev eth0
   echo "Welcome to $0"
   [[ ! -e hosts/$0/login ]] || . "hosts/$0/login"
