@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { getDefaultTranslationOfKeyword } from '../../src/mapping/default-outcomes/index.ts';
 import { placedKeywords } from '../grammar/keyword-paths.ts';
+import { usePreloadedPcs } from '../preloaded-pcs.ts';
 import { requireTool } from '../require-tool.ts';
 
 const ready = ['pcs', 'cibadmin', 'crm_verify', 'bash'].every(requireTool);
@@ -48,6 +49,8 @@ function runPcsOnCibFile(file: string, command: string): void {
 }
 
 describe.skipIf(!ready)('the example commands in the default outcomes of keywords', () => {
+  usePreloadedPcs();
+
   const prepared = join(folder, 'prepared.xml');
   beforeAll(() => {
     writeFileSync(prepared, execFileSync('cibadmin', ['--empty'], { encoding: 'utf8' }));

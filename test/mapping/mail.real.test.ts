@@ -3,10 +3,14 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { usePreloadedPcs } from '../preloaded-pcs.ts';
 import { requireTool } from '../require-tool.ts';
 import { findElementsByName, parseXml } from '../xml.ts';
 
-it.skipIf(!['pcs', 'cibadmin'].every(requireTool))(
+const ready = ['pcs', 'cibadmin'].every(requireTool);
+if (ready) usePreloadedPcs();
+
+it.skipIf(!ready)(
   'pcs stores alert recipients unchanged, except for one with an apostrophe or with & and an umlaut',
   () => {
     const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-recipients-'));

@@ -6,6 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { renderCibXml } from '../../src/emit/targets/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { getFixturePlans } from '../docs/fixture-plans.ts';
+import { usePreloadedPcs } from '../preloaded-pcs.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 
 const ready = ['pcs', 'bash'].every(requireTool) && requireRoot('pcs must find the agents that a plan ships');
@@ -41,6 +42,8 @@ for (const [name, plan] of getFixturePlans()) {
 }
 
 describe.skipIf(!ready)('the pcs commands in the workarounds of the fixtures', () => {
+  usePreloadedPcs();
+
   it('include more than four different kinds', () => {
     expect(workaroundCommands.size).toBeGreaterThan(4);
   });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { finalizeMigrationPlan } from '../../../src/emit/commands/finalize-plan.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
+import { usePreloadedPcs } from '../../preloaded-pcs.ts';
 import { requireTool } from '../../require-tool.ts';
 import { samplePlans } from '../sample-plans.ts';
 
@@ -31,6 +32,8 @@ function addEightCorosyncLinks({ format: _, planId: __, commands: ___, ...body }
 }
 
 describe.skipIf(!requireTool('pcs'))('with the real pcs,', () => {
+  usePreloadedPcs();
+
   it.each([
     ['IPv4', pair],
     ['IPv6', ipv6],

@@ -10,6 +10,7 @@ import { setNodeAttributes, setOnlineNodes } from '../../../src/verify/simulated
 import { runsEverything } from '../../all-inputs.ts';
 import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
+import { usePreloadedPcs } from '../../preloaded-pcs.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
 import { replaceMain } from '../../script-loader.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../../vrrp-instance.ts';
@@ -128,6 +129,8 @@ const harmfulEdits = [
 ] as const;
 
 describe.skipIf(!ready)('check.sh', () => {
+  usePreloadedPcs();
+
   it('accepts other intervals and timeouts', () => {
     loadPlan(plan);
     runPcs(`pcs resource update vip-192.0.2.5 op monitor interval=5s timeout=30s
@@ -318,6 +321,8 @@ describe.skipIf(!ready)('check.sh', () => {
 });
 
 describe.skipIf(!ready).each([false, true])('beside a cloned service, check.sh with plain=%s', (plain) => {
+  usePreloadedPcs();
+
   const pair = renderVrrpPair({
     before: 'vrrp_script chk {\nscript "pidof haproxy"\n}\n',
     lines: 'track_script {\nchk\n}',
