@@ -34,8 +34,15 @@ systemctl() { case $2 in *Id) echo "$4" ;; *UnitFileState) echo "\${fake_boot:-d
 on() { if [[ $this_node == db1 ]]; then echo "$1"; else echo "$2"; fi; }
 `;
 
+const renderedScripts = new Map<string, string>();
+
 function runFunctions(fixture: string, script: string, code: string, edit = (text: string) => text) {
-  const text = emitArtefacts(getFixturePlan(`replicated/${fixture}`), [script])[0]?.text ?? '';
+  const key = `${fixture} ${script}`;
+  const text =
+    renderedScripts.get(key) ??
+    emitArtefacts(getFixturePlan(`replicated/${fixture}`), [script])[0]?.text ??
+    '';
+  renderedScripts.set(key, text);
   const input = replaceMain(edit(text), `${pair}\n${code}\necho "problems: $problems"`);
   const file = join(folder, 'script.sh');
   writeFileSync(file, input);

@@ -163,6 +163,9 @@ function adaptScriptToStubs(script: string): string {
   );
 }
 
+/** Many tests use the same plan, so its scripts are rendered and adapted only once. */
+const scriptsByPlan = new WeakMap<Plan, readonly (readonly [name: string, text: string])[]>();
+
 /**
  * Simulated nodes on which the generated scripts of one plan can run. Programs such as pcs, systemctl and ssh are
  * stubs, which record their calls and answer from files in a temporary directory.
@@ -196,8 +199,11 @@ export class StubWorld {
   }
 
   protected writeGeneratedScripts(plan: Plan): void {
-    for (const { name, text } of renderMigrationScripts(plan))
-      writeFileSync(join(this.folder, 'scripts', name), adaptScriptToStubs(text));
+    const scripts =
+      scriptsByPlan.get(plan) ??
+      renderMigrationScripts(plan).map(({ name, text }) => [name, adaptScriptToStubs(text)] as const);
+    scriptsByPlan.set(plan, scripts);
+    for (const [name, text] of scripts) writeFileSync(join(this.folder, 'scripts', name), text);
   }
 
   /** Returns the content of the stubs' file `addresses` for the case that the given node holds all VIPs of the plan. */
