@@ -20,10 +20,10 @@ const optionalCommand =
 const getKind = (call: string): string => /: ((?:pcs|systemctl) \S+|\w+)/.exec(call)?.[1] ?? call;
 
 /**
- * Lists the changing commands of the last run. Without KP2PCM_ALL, it lists only the first command of each kind. If that
- * runs on both nodes, it is listed only for lb2, where its failure leaves the nodes in different states.
+ * Lists the changing commands of the last run. Without KP2PCM_ALL, it lists only the first command of each usual kind. If
+ * that runs on both nodes, it is listed only for lb2, where its failure leaves the nodes in different states.
  */
-function listCommandsToFail(world: PlainWorld) {
+function listCommandsToFail(world: PlainWorld, usualKinds: readonly string[]) {
   const calls = world.listChanges().filter((call) => !optionalCommand.test(call));
   const isRepeatedOnLb2 = (call: string) =>
     calls.some((other) => other !== call && other.replace('lb2:', 'lb1:') === call);
@@ -34,8 +34,11 @@ function listCommandsToFail(world: PlainWorld) {
   });
   if (runsEverything) return all;
   const candidates = all.filter(([, call]) => !isRepeatedOnLb2(call));
-  const kinds = candidates.map(([, call]) => getKind(call));
-  return candidates.filter(([, call], index) => kinds.indexOf(getKind(call)) === index);
+  return usualKinds.map((kind) => {
+    const first = candidates.find(([, call]) => getKind(call) === kind);
+    if (!first) throw new Error(`the script has no command of the kind ${kind}`);
+    return first;
+  });
 }
 
 /** Runs rollback.sh without a fault, and checks that it restores the state from before the migration. */
@@ -54,8 +57,17 @@ const adviceByStep: Readonly<Record<string, string>> = {
 
 describe('the plain migrate.sh', () => {
   const unmanage = 'lb1: pcs -f new.xml resource unmanage VI_1';
+  // These commands fail in each step that changes something, and at each stage of the cutover.
+  const usualKinds = [
+    'scp',
+    'pcs cluster',
+    'pcs quorum',
+    'systemctl disable',
+    'systemctl kill',
+    'pcs resource',
+  ];
 
-  it.each([...listCommandsToFail(migrated), [unmanage, unmanage, 1] as const])(
+  it.each([...listCommandsToFail(migrated, usualKinds), [unmanage, unmanage, 1] as const])(
     'stops with advice and can be rolled back if this command fails on %s',
     (_, call, turn) => {
       const world = copyForTest(pair);
@@ -101,7 +113,10 @@ describe('the plain migrate.sh', () => {
 });
 
 describe('the plain rollback.sh', () => {
-  it.each(listCommandsToFail(rolledBack))(
+  // These commands fail before, during and after the handover of the VIP.
+  const usualKinds = ['pcs property', 'ip', 'systemctl start', 'pcs cluster', 'rm'];
+
+  it.each(listCommandsToFail(rolledBack, usualKinds))(
     'stops with advice, and a second run finishes, after a failure of %s',
     (_, call, turn) => {
       const world = copyForTest(migrated);
