@@ -96,7 +96,7 @@ function runEverywhere(text: string, state: string, isActive: boolean) {
 }
 
 const seed = Number(process.env['KP2PCM_SEED'] ?? 1);
-const numRuns = runsEverything ? 2000 : 100;
+const numRuns = runsEverything ? 2000 : 50;
 const options = { seed, numRuns, endOnFailure: true };
 const listFiles = (text: string) => ({ 'main.sh': text, [join(site, 'settings')]: buildSettings(true) });
 

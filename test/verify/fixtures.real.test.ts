@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { getCachedTranslation, subjects } from '../laws/subjects.ts';
+import { runsEverything } from '../all-inputs.ts';
+import { fixtureSubjects, getCachedTranslation, subjects } from '../laws/subjects.ts';
 import { requireTool } from '../require-tool.ts';
 import {
   describeUnannouncedDifferences,
@@ -17,7 +18,7 @@ const ready = ['crm_simulate', 'cibadmin'].every(requireTool);
  */
 const scenariosEach = 16;
 
-const clusters = subjects
+const clusters = (runsEverything ? subjects : fixtureSubjects)
   .filter(({ name }) => !/^(?:single|multi)\//.test(name))
   .flatMap((subject): NamedSubject[] => {
     const found = toVerificationSubject(getCachedTranslation(subject));

@@ -32,7 +32,7 @@ writeFileSync(join(folder, 'tripwire'), `trap 'exit ${wouldRun}' DEBUG\n`);
 
 /** Selects places at regular distances, after closing braces, and in the last lines. KP2PCM_ALL adds the end of every line. */
 function listCuts(bytes: string): number[] {
-  const [distance, ending] = runsEverything ? [53, /\n/] : [499, /\n\}/];
+  const [distance, ending] = runsEverything ? [53, /\n/] : [1999, /\n\}/];
   return [...Array(bytes.length).keys()].filter(
     (at) => at % distance === 0 || ending.test(bytes.slice(at - 2, at)) || at > bytes.length - 25,
   );

@@ -36,7 +36,7 @@ const scripts = plainPlans.flatMap(({ name: fixture, plan }) => {
   }));
 });
 
-const hostile = scripts.filter(({ name }) => /^hostile-.*(?:migrate|rollback)/.test(name));
+const hostile = scripts.filter(({ name }) => /^hostile-scripts-(?:migrate|rollback)/.test(name));
 const chosen = runsEverything
   ? scripts
   : [...new Set([...selectInputsCoveringAllFeatures(scripts), ...hostile])];

@@ -1,11 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { renderAssumedSettingsFunction } from '../../../src/emit/scripts/assumed-settings.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { getScriptPart } from '../../../templates/scripts/index.ts';
+import { runsEverything } from '../../all-inputs.ts';
+import { selectInputsCoveringAllFeatures } from '../../cover.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { translatedCases } from '../../fixtures.ts';
 import { planNodes, translateSingleFile } from '../../memory-tree.ts';
@@ -189,8 +191,25 @@ it('migrate.sh and kp2pcm agree on which keywords of keepalived.conf preflight c
   expect([...inScript].map(([, words]) => words)).toEqual(inProgram);
 });
 
+/** Selects a few fixtures whose lines together begin with every word that occurs there. KP2PCM_ALL selects all. */
+function selectFixtures(): typeof translatedCases {
+  if (runsEverything) return translatedCases;
+  const candidates = translatedCases.map((fixture) => {
+    const names = readdirSync(fixture.folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+      name.endsWith('.conf'),
+    );
+    const text = names.map((name) => readFileSync(join(fixture.folder, name), 'latin1')).join('\n');
+    return {
+      fixture,
+      kinds: new Set(text.match(/(?<=^\s*)(?:[a-z_]+\b(?!:)|[@$~])/gm)),
+      length: names.length + 1,
+    };
+  });
+  return selectInputsCoveringAllFeatures(candidates).map(({ fixture }) => fixture);
+}
+
 it('preflight finds no difference between the keepalived.conf of a fixture and the plan made from it', () => {
-  const results = translatedCases.flatMap((fixture) => {
+  const results = selectFixtures().flatMap((fixture) => {
     const plan = getFixturePlan(fixture.name);
     return plan.nodes.flatMap(({ name, file = '' }) => {
       const path = join(fixture.folder, file);

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quoteForAnsible, quoteYaml } from '../../../src/emit/escaped-text.ts';
+import { runsEverything } from '../../all-inputs.ts';
 import { requireTool } from '../../require-tool.ts';
 import { hostileTexts } from '../sample-plans.ts';
 import { parseAnsibleVariables } from './ansible-variables.ts';
@@ -57,7 +58,8 @@ describe.skipIf(!requireTool('python3'))('PyYAML', () => {
   });
 
   it('parses ha_cluster.yml to the same values as the YAML parser of the other tests', () => {
-    const files = allPlans.map(([, plan]) => renderTarget(plan, 'ha_cluster.yml'));
+    const plans = allPlans.filter(([name]) => runsEverything || /^(?:sample |hostile\/)/.test(name));
+    const files = plans.map(([, plan]) => renderTarget(plan, 'ha_cluster.yml'));
     expect(parseWithPyYaml(files)).toEqual(files.map(parseAnsibleVariables));
   });
 });

@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { removeParametersOfNewerAgents } from '../../../src/emit/commands/release-parameters.ts';
+import { runsEverything } from '../../all-inputs.ts';
+import { selectInputsCoveringAllFeatures } from '../../cover.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
 import { normaliseCib, normalisePlan } from './cib-content.ts';
 import { selectRepresentativePlans } from './covering-plans.ts';
@@ -29,7 +31,16 @@ describe.skipIf(!hasPrerequisites)('with the real Pacemaker tools,', () => {
     machine.verifyCibText(renderTarget(plan, 'cib.xml'));
   });
 
-  it.each(plans)('crmsh builds the configuration of the plan from configure.crm: %s', (_, plan) => {
+  // Without KP2PCM_ALL, crmsh gets a few plans that have each kind of statement and each special character.
+  const statementsByPlan = plans.map((named) => {
+    const text = renderTarget(named[1], 'configure.crm').replaceAll(/^\s*#.*/gm, '');
+    return { named, kinds: new Set(text.match(/^\s*[a-z_]+(?= )|[^\w\s]/gm)), length: text.length };
+  });
+  const plansForCrmsh = runsEverything
+    ? plans
+    : selectInputsCoveringAllFeatures(statementsByPlan).map(({ named }) => named);
+
+  it.each(plansForCrmsh)('crmsh builds the configuration of the plan from configure.crm: %s', (_, plan) => {
     expect(normaliseCib(machine.buildCibWithCrmsh(renderTarget(plan, 'configure.crm')))).toEqual(
       normalisePlan(removeParametersOfNewerAgents(plan)),
     );
