@@ -20,7 +20,14 @@ function getGeneratedFileText(plan: Plan, name: ArtefactName): string {
   return artefacts.find((artefact) => artefact.name === name)?.text ?? '';
 }
 
-const emitStandaloneMigrateScript = (plan: Plan) => emitArtefacts(plan, ['migrate.sh'])[0]?.text ?? '';
+const standaloneScriptsByPlan = new Map<Plan, string>();
+
+function emitStandaloneMigrateScript(plan: Plan): string {
+  const text = standaloneScriptsByPlan.get(plan) ?? emitArtefacts(plan, ['migrate.sh'])[0]?.text ?? '';
+  standaloneScriptsByPlan.set(plan, text);
+  return text;
+}
+
 const splitIntoLines = (text: string) => text.trimEnd().split('\n');
 
 describe.each([
@@ -67,9 +74,9 @@ describe('the plain scripts of every fixture', () => {
     'begin with the steps in %s, and have the functions in appendices',
     (name) => {
       for (const { plan } of plainPlans) {
-        const [steps = '', ...appendices] = (emitArtefacts(plan, [name])[0]?.text ?? '').split(
-          '\n# === Appendix ',
-        );
+        const text =
+          name === 'migrate.sh' ? emitStandaloneMigrateScript(plan) : emitArtefacts(plan, [name])[0]?.text;
+        const [steps = '', ...appendices] = (text ?? '').split('\n# === Appendix ');
         expect(steps).toMatch(/^echo "1\. .*^echo "5\. .*^\} # The steps end here\.\n$/ms);
         expect(steps.match(/^\w+(?=\(\) \{(?: #.*)?$)/gm)).toEqual(['run_steps']);
         const announced = steps.split('\nset -euo')[0]?.match(/(?<=[Aa]ppendix )[A-D]\b/g) ?? [];
