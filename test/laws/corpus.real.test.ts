@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { groupByKey } from '../../src/collections/group-by-key.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import { runsEverything } from '../all-inputs.ts';
 import { type CorpusCase, corpusCases, corpusFolder } from '../corpus.ts';
@@ -48,8 +49,8 @@ const hasVariantWithNodeNames = ({ name }: CorpusCase) =>
   corpusCases.some((other) => other.name.startsWith(`${name} @`));
 
 /**
- * Selects a few short configurations from the corpus that together use every keyword that occurs in it. With
- * KP2PCM_ALL=1, all configurations are selected.
+ * Selects a few short configurations from the corpus that together use every keyword that occurs in at least three
+ * of its configurations. With KP2PCM_ALL=1, all configurations are selected.
  */
 function selectCorpusCases(): readonly CorpusCase[] {
   const cases = corpusCases.filter((found) => !hasVariantWithNodeNames(found));
@@ -62,7 +63,12 @@ function selectCorpusCases(): readonly CorpusCase[] {
       length: text.length,
     };
   });
-  return selectInputsCoveringAllFeatures(candidates).map(({ found }) => found);
+  const uses = groupByKey(
+    candidates.flatMap(({ kinds }) => [...kinds]),
+    (kind) => kind,
+  );
+  const rareKinds = [...uses].flatMap(([kind, { length }]) => (length < 3 ? kind : []));
+  return selectInputsCoveringAllFeatures(candidates, rareKinds).map(({ found }) => found);
 }
 
 it.skipIf(corpusFolder === undefined)('KP2PCM_CORPUS names a directory of configurations', () =>

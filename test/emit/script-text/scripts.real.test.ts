@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
+import { runsEverything } from '../../all-inputs.ts';
 import { selectInputsCoveringAllFeatures } from '../../cover.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { requireTool } from '../../require-tool.ts';
@@ -33,15 +34,21 @@ const scripts = selectInputsCoveringAllFeatures(
 for (const { name, text } of scripts) writeFileSync(join(folder, name), text);
 const names = scripts.map(({ name }) => name);
 
-/** Runs a linter on all selected scripts and returns its output. Each message names the file that it is about. */
-function runLinterOnScripts(program: string, ...options: readonly string[]): string {
-  const { stdout, stderr } = spawnSync(program, [...options, ...names], { cwd: folder, encoding: 'utf8' });
+/** Runs a linter on scripts and returns its output. Each message names the file that it is about. */
+function runLinterOnScripts(
+  files: readonly string[],
+  program: string,
+  ...options: readonly string[]
+): string {
+  const { stdout, stderr } = spawnSync(program, [...options, ...files], { cwd: folder, encoding: 'utf8' });
   return stdout + stderr;
 }
 
 describe('the generated scripts', () => {
   it.skipIf(!requireTool('shellcheck'))('pass ShellCheck', () => {
-    expect(runLinterOnScripts('shellcheck', '--format=gcc')).toBe('');
+    // ShellCheck needs half a minute for one migrate.sh. Without KP2PCM_ALL, it reads only that of the next test.
+    const files = names.filter((name) => runsEverything || !name.endsWith('migrate.sh'));
+    expect(runLinterOnScripts(files, 'shellcheck', '--format=gcc')).toBe('');
   });
 
   // Some warnings need two parts in one file, such as an array and a string of the same name.
@@ -52,7 +59,7 @@ describe('the generated scripts', () => {
   });
 
   it.skipIf(!requireTool('shfmt'))('are formatted as "shfmt -i 2 -ci" formats them', () => {
-    expect(runLinterOnScripts('shfmt', '-i', '2', '-ci', '-d')).toBe('');
+    expect(runLinterOnScripts(names, 'shfmt', '-i', '2', '-ci', '-d')).toBe('');
   });
 
   it.skipIf(!requireTool('pyflakes3'))('contain Python programs that pass pyflakes', () => {
