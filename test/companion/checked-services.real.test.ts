@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
+import { listVariants } from '../all-inputs.ts';
 import { requireTool } from '../require-tool.ts';
 import {
   describeUnannouncedDifferences,
@@ -38,10 +39,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
       expect(describeUnannouncedDifferences(await verifyWithCrmSimulate(subject, scenarios))).toBe('');
     });
 
-    it.each([
-      ['[VI_1, VI_2]', ['KP354']],
-      ['{ VI_1: 5, VI_2: 100 }', ['KP354']],
-    ])(
+    it.each([...listVariants(['[VI_1, VI_2]', ['KP354']]), ['{ VI_1: 5, VI_2: 100 }', ['KP354']]])(
       'with needed-by %s differs from Keepalived only as the messages %j announce',
       async (neededBy, expectedCodes) => {
         const input = buildTwoNodeInput((priorities) => buildTwoInstanceConfiguration(priorities));

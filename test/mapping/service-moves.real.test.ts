@@ -8,6 +8,7 @@ import { renderCibXml } from '../../src/emit/targets/cib.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { bringNodeBackOnline, setNodeAttributes, setOnlineNodes } from '../../src/verify/simulated-cib.ts';
+import { listVariants } from '../all-inputs.ts';
 import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
@@ -80,9 +81,11 @@ describe.skipIf(!requireTool('crm_simulate'))('a pair with a cloned service', ()
   describe.each<[string, () => Plan]>([
     ['a weight', () => planPair({}, -60)],
     ['a notify script and a quorum device', () => planPair({ quorumDevice: 'q' }, 0, 'notify /bin/true')],
-    ['the fast profile', () => planPair({ agents: 'fast' }, -60)],
-    ['a watchdog', () => planPair({ fencing: 'watchdog', quorumDevice: 'q' }, -60)],
-    ['further services with an order', () => planPair({ companion: twoServices }, -60)],
+    ...listVariants<[string, () => Plan]>(
+      ['the fast profile', () => planPair({ agents: 'fast' }, -60)],
+      ['a watchdog', () => planPair({ fencing: 'watchdog', quorumDevice: 'q' }, -60)],
+      ['further services with an order', () => planPair({ companion: twoServices }, -60)],
+    ),
   ])('and %s', (_, createPlan) => {
     it('has no cycle in any state of the nodes, and stops the service only after the VIP has moved', () => {
       const play = prepareSimulation(createPlan());

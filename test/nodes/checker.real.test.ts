@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { extractShellFunction } from '../agents/script-function.ts';
+import { runsEverything } from '../all-inputs.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
@@ -61,7 +62,7 @@ describe.skipIf(
   !['linux.uml', 'modprobe', 'ipvsadm', 'keepalived', 'gcc'].every(requireTool) ||
     !requireRoot('a kernel is started'),
 )('the Keepalived LVS checker, restarted in a kernel with IPVS,', () => {
-  it(
+  it.runIf(runsEverything)(
     'keeps the existing real servers, and gives those that were down weight 0 until they are checked',
     () => {
       writeFileSync(

@@ -4,6 +4,7 @@ import type { VerificationSubject } from '../../src/plan/pacemaker-state.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { simulate } from '../../src/verify/simulate.ts';
+import { listVariants } from '../all-inputs.ts';
 import { parseCompanion } from '../companion/companion-of.ts';
 import { fixtureSubjects, getCachedTranslation } from '../laws/subjects.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -89,7 +90,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
       );
     };
 
-    it.each([{}, { manageServices: true }])(
+    it.each([...listVariants({}), { manageServices: true }])(
       'runs on the same node in Keepalived and Pacemaker, with the options %j',
       async (options) => {
         expect(
@@ -110,7 +111,7 @@ describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))(
 );
 
 describe.skipIf(!['crm_simulate', 'cibadmin'].every(requireTool))('with managed services, Pacemaker', () => {
-  it.each(['chk_haproxy', 'chk_nginx'])(
+  it.each(['chk_haproxy', ...listVariants('chk_nginx')])(
     'places the VIPs as Keepalived does when the service behind %s fails',
     async (name) => {
       const report = await verifyWithCrmSimulate(subject, [

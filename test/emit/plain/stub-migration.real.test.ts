@@ -1,5 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Plan } from '../../../src/plan/plan.ts';
+import { runsEverything } from '../../all-inputs.ts';
 import { translateSingleFile } from '../../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../../vrrp-instance.ts';
 import { copyForTest, describeHealthyState, PlainWorld } from './plain-world.ts';
@@ -22,7 +23,7 @@ describe('the plain migrate.sh', () => {
     expect(migrated.describeState()).toEqual(describeHealthyState('pacemaker'));
   });
 
-  it('names an untested system, and continues', () => {
+  it.runIf(runsEverything)('names an untested system, and continues', () => {
     const world = copyForTest(pair);
     world.writeFile('nodes/lb2/etc/os-release', 'ID=ubuntu\nVERSION_ID=24.04\n');
     const { status, output } = world.run('migrate.sh');

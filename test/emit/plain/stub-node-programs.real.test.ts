@@ -1,9 +1,10 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { listVariants } from '../../all-inputs.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { PlainWorld } from './plain-world.ts';
 
 // other-arping.real.test.ts has the real programs.
-it.each([true, false])(
+it.each([true, ...listVariants(false)])(
   "the plain scripts choose and check the sender if lb2 has Debian's other arping: %s",
   (isOther) => {
     const world = PlainWorld.create(renderVrrpPair());

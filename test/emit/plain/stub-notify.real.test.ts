@@ -1,4 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
+import { listVariants } from '../../all-inputs.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { copyForTest, describeHealthyState, PlainWorld } from './plain-world.ts';
 
@@ -75,7 +76,7 @@ describe('the plain rollback.sh starts the MASTER without its notify script, and
   });
 
   it.each([
-    'mount --bind /run/kp2pcm-quiet-start/1 /etc/keepalived/keepalived.conf',
+    ...listVariants('mount --bind /run/kp2pcm-quiet-start/1 /etc/keepalived/keepalived.conf'),
     'systemctl start keepalived.service',
     'umount --lazy /etc/keepalived/keepalived.conf',
   ])('in a second run, after a failure of %s', (command) => {

@@ -2,6 +2,7 @@
 // valkey-server.
 
 import { describe, expect, it } from 'vitest';
+import { listVariants } from '../../all-inputs.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
 import { runIsolatedScript, splitOutput } from '../isolated-script.ts';
@@ -44,7 +45,11 @@ const administrator = `append 'user admin on >boss +@all ~*'`;
 describe.skipIf(!requireTool('redis-server') || !requireRoot('namespaces'))('the preflight of Redis', () => {
   it.each([
     ['only a TLS port', "add_tls 6379; append 'port 0'", /no port without TLS/],
-    ['only a TLS port, and a socket', "add_socket; add_tls 6379; append 'port 0'", /no port without TLS/],
+    ...listVariants([
+      'only a TLS port, and a socket',
+      "add_socket; add_tls 6379; append 'port 0'",
+      /no port without TLS/,
+    ]),
     ['replication over TLS', "add_tls 6380; append 'tls-replication yes'", /replicates over TLS/],
     ['Redis Cluster', "append 'cluster-enabled yes'", /part of a Redis Cluster/],
   ])('refuses %s, and advises no change of the server', (_, setUp, reason) => {
@@ -54,7 +59,7 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('namespaces'))('the
     expect(output).not.toContain('Run:');
   });
 
-  it.each([6378, 6380])('prepares a server that also has the TLS port %i', (port) => {
+  it.each([6378, ...listVariants(6380)])('prepares a server that also has the TLS port %i', (port) => {
     const [facts, before, after] = run(`add_tls ${port}; start; node_discover_servers; echo ---
       inspect | tee findings; run_remedies <findings; restart; inspect`);
     expect(facts).toContain('parameter port 6379\n');
@@ -65,7 +70,10 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('namespaces'))('the
 
   it.each([
     ['the configuration', "append 'user default on >hunter2 +@all ~*'"],
-    ['an ACL file', `echo 'user default on >hunter2 +@all ~*' >users; append "aclfile $folder/users"`],
+    ...listVariants([
+      'an ACL file',
+      `echo 'user default on >hunter2 +@all ~*' >users; append "aclfile $folder/users"`,
+    ]),
   ])('asks for requirepass if the password is only in %s', (_, setUp) => {
     const outputs = run(`add_socket; ${setUp}; start; inspect
       append '  requirepass hunter2'; inspect | tee findings; run_remedies <findings; inspect
@@ -85,17 +93,17 @@ describe.skipIf(!requireTool('redis-server') || !requireRoot('namespaces'))('the
     );
   });
 
-  it.each([
-    ['-@admin +client', 'slaveof'],
-    ['-info', 'info'],
-  ])('names the command that %s denies, and never changes the role to find that out', (rule, command) => {
-    const [denied, allowed, again, restarted, answer] =
-      run(`add_socket; ${administrator} 'user default on nopass +@all ~* ${rule}'; start; inspect | tee findings
+  it.each([['-@admin +client', 'slaveof'], ...listVariants(['-info', 'info'])])(
+    'names the command that %s denies, and never changes the role to find that out',
+    (rule, command) => {
+      const [denied, allowed, again, restarted, answer] =
+        run(`add_socket; ${administrator} 'user default on nopass +@all ~* ${rule}'; start; inspect | tee findings
       sed -n 's/.* of Redis: //p' findings | cli --user admin --pass boss >/dev/null; inspect; inspect
       sed -i '/^user default/s/$/ +${command}/' "$config"; restart; inspect; cli slaveof no one`);
-    expect(denied).toContain(`append +${command} to its rule in /etc/redis/redis.conf`);
-    expect([allowed, again, restarted, answer]).toEqual([healthy, healthy, healthy, 'OK\n']);
-  });
+      expect(denied).toContain(`append +${command} to its rule in /etc/redis/redis.conf`);
+      expect([allowed, again, restarted, answer]).toEqual([healthy, healthy, healthy, 'OK\n']);
+    },
+  );
 
   it('reads a password with quotes and escapes from an included file, also in its remedies', () => {
     const [before, after, password] =

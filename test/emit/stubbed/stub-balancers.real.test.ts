@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { translate } from '../../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
+import { runsEverything } from '../../all-inputs.ts';
 import { buildTranslateInputForFixture, cases } from '../../fixtures.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { StubWorld } from '../worlds/stub-world.ts';
@@ -138,7 +139,8 @@ describe.each([
     expect(plan.constraints.filter(({ resource }) => resource === 'ldirectord-clone')).toEqual([]);
   });
 
-  it.each([
+  // The comparison of the files is the same for both health checkers.
+  it.runIf(lvs === 'keepalived' || runsEverything).each([
     ['another weight', 'weight 3', 'weight 4', /node2 \S+keepalived\.conf:26\n/],
     [
       'a loop',

@@ -2,6 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { listUntestedSystems, testedSystems } from '../../../src/plan/tested-systems.ts';
+import { listVariants } from '../../all-inputs.ts';
 import { samplePlans } from '../sample-plans.ts';
 import { StubWorld } from '../worlds/stub-world.ts';
 
@@ -83,10 +84,9 @@ it('preflight names the repository that has pcs on Oracle Linux', () => {
 
 it.each([
   ['ID=debian\nVERSION_ID="12"', 'debian 12'],
-  ['VERSION_ID="13"\nID=debian', 'debian 13'],
-  ['ID=debian', 'debian'],
+  ...listVariants(['VERSION_ID="13"\nID=debian', 'debian 13'], ['ID=debian', 'debian']),
   ['ID="rhel"\nVERSION_ID="9.4"', 'rhel 9.4'],
-  ['', 'an unknown system'],
+  ...listVariants(['', 'an unknown system']),
 ])('preflight names the same systems as untested as the report, and passes: %j', (release, system) => {
   const { world } = simulatePair();
   if (release) world.writeFile('os-release', release);

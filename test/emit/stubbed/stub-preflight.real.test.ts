@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { getDefaultTranslationOfKeyword } from '../../../src/mapping/default-outcomes/index.ts';
 import type { NeededScript, Plan, Primitive } from '../../../src/plan/plan.ts';
+import { runsEverything } from '../../all-inputs.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { samplePlans } from '../sample-plans.ts';
 import { StubWorld } from '../worlds/stub-world.ts';
@@ -158,49 +159,56 @@ esac\n`,
     );
 });
 
-it('preflight warns of a Corosync address in a VRF, with the same text as kp2pcm explain', () => {
-  const { reason: sentences, wayOut: workaround = '' } = getDefaultTranslationOfKeyword([
-    'vrrp_instance',
-    'vrf',
-  ]);
-  const reason = sentences.replace(/^.*?\. /, '');
-  const world = simulateNodesWithChangedPlan(() => ({}));
-  const [links] = /(?<=addr=)\S+/.exec(world.runScript('migrate.sh', ['--dry-run']).output) ?? [];
-  expect(links).toBeDefined();
-  // Build the output of `ip -d addr show` for an interface that belongs to a VRF or a bridge. The format is that of
-  // iproute2 6.1 for a bridge port.
-  const formatIpAddrOutput = (kind: string) => `2: vlan20@eth0: <UP> mtu 1500 master blue state UP
+it.runIf(runsEverything)(
+  'preflight warns of a Corosync address in a VRF, with the same text as kp2pcm explain',
+  () => {
+    const { reason: sentences, wayOut: workaround = '' } = getDefaultTranslationOfKeyword([
+      'vrrp_instance',
+      'vrf',
+    ]);
+    const reason = sentences.replace(/^.*?\. /, '');
+    const world = simulateNodesWithChangedPlan(() => ({}));
+    const [links] = /(?<=addr=)\S+/.exec(world.runScript('migrate.sh', ['--dry-run']).output) ?? [];
+    expect(links).toBeDefined();
+    // Build the output of `ip -d addr show` for an interface that belongs to a VRF or a bridge. The format is that of
+    // iproute2 6.1 for a bridge port.
+    const formatIpAddrOutput = (kind: string) => `2: vlan20@eth0: <UP> mtu 1500 master blue state UP
     link/ether 02:00:00:00:00:01 brd ff:ff:ff:ff:ff:ff
     ${kind}_slave table 10 numtxqueues 1
     inet ${links}/24 scope global vlan20`;
-  const listVrfWarnings = (kind: string) => {
-    const show = `ip -d addr show to ${links} lb1`;
-    world.writeFile(
-      'hook',
-      `if [[ "$name $* $STUB_NODE" == '${show}' ]]; then echo '${formatIpAddrOutput(kind)}'; exit; fi\n`,
-    );
-    return listPreflightWarnings(world).filter((line) => line.includes('VRF'));
-  };
-  expect(listVrfWarnings('vrf')).toEqual([
-    `lb1: ${links} is in the VRF blue. ${reason} ${workaround.replaceAll('`', '')}`,
-  ]);
-  expect(listVrfWarnings('bridge')).toEqual([]);
-});
+    const listVrfWarnings = (kind: string) => {
+      const show = `ip -d addr show to ${links} lb1`;
+      world.writeFile(
+        'hook',
+        `if [[ "$name $* $STUB_NODE" == '${show}' ]]; then echo '${formatIpAddrOutput(kind)}'; exit; fi\n`,
+      );
+      return listPreflightWarnings(world).filter((line) => line.includes('VRF'));
+    };
+    expect(listVrfWarnings('vrf')).toEqual([
+      `lb1: ${links} is in the VRF blue. ${reason} ${workaround.replaceAll('`', '')}`,
+    ]);
+    expect(listVrfWarnings('bridge')).toEqual([]);
+  },
+);
 
-it('preflight with --install names the repository to enable if dnf finds no pcs', () => {
-  const world = simulateNodesWithChangedPlan(() => ({}));
-  const repositories = [
-    'repo id  repo name',
-    'highavailability-source  Source',
-    'highavailability  HighAvailability',
-  ];
-  const system = `command() { [[ $2 != @(apt-get|pcs) ]] && builtin command "$@"; }
+it.runIf(runsEverything)(
+  'preflight with --install names the repository to enable if dnf finds no pcs',
+  () => {
+    const world = simulateNodesWithChangedPlan(() => ({}));
+    const repositories = [
+      'repo id  repo name',
+      'highavailability-source  Source',
+      'highavailability  HighAvailability',
+    ];
+    const system = `command() { [[ $2 != @(apt-get|pcs) ]] && builtin command "$@"; }
 dnf() { [[ $2 == repolist ]] && echo '${repositories.join('\n')}'; }
 main "$@"\n`;
-  world.editScript('migrate.sh', /main "\$@"\n$/, system);
-  const found = 'lb2: no enabled repository has pcs. Run: dnf config-manager --set-enabled highavailability';
-  expect(listPreflightWarnings(world, '--install').map((line) => line.trim())).toContain(found);
-});
+    world.editScript('migrate.sh', /main "\$@"\n$/, system);
+    const found =
+      'lb2: no enabled repository has pcs. Run: dnf config-manager --set-enabled highavailability';
+    expect(listPreflightWarnings(world, '--install').map((line) => line.trim())).toContain(found);
+  },
+);
 
 it('preflight names each script that is missing on a node, is not executable, or has an unknown user', () => {
   const buildNeededScript = (node: string, path: string, line: number): NeededScript => ({
