@@ -4,6 +4,7 @@ import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Plan } from '../../../src/plan/plan.ts';
+import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpInstance } from '../../vrrp-instance.ts';
 import { samplePlans } from '../sample-plans.ts';
@@ -186,6 +187,20 @@ describe('migrate.sh', () => {
     expect(world.readFile(dropIn)).toContain('Restart=on-failure');
     expect(world.runScript('rollback.sh', ['--yes'])).toMatchObject({ status: 0 });
     expect(world.readFile(dropIn)).toBeUndefined();
+  });
+
+  it.each([
+    ['fencing: {devices: {switch: {kind: xvm, nodes: [lb1, lb2]}}}', true],
+    ['fencing: none', false],
+  ])('with `%s`, Corosync waits after a quick boot: %s', (settings, waits) => {
+    const { plan } = planNodes(buildTwoConfigurations('', []), { companion: parseCompanion(settings) });
+    const { output } = registerForCleanup(new ReactingWorld(plan)).callScriptFunctions(
+      'migrate.sh',
+      `dry_run=yes; is_cluster_of_administrator() { false; }
+      install_file() { if [[ $1 == */corosync.* ]]; then cat; fi; }; install_own_address_files`,
+    );
+    expect(output).toContain('Wants=kp2pcm-own-address.service');
+    expect(output.includes('$$(ps -o etimes= -p 1) -lt 9 ]')).toBe(waits);
   });
 
   it('removes allow-migrate from the resources of the plan, and from no others, if Pacemaker is too old', () => {
