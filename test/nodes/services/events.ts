@@ -132,6 +132,7 @@ export const events: readonly PlayedEvent[] = [
   {
     title: 'a standby with open connections',
     estimate: 'stop',
+    prepare: waitForIdleHost,
     cause: async ({ cluster, system, active, next }) => {
       await openConnections(cluster);
       const standby = `pcs node standby ${active} --wait=60`;

@@ -14,7 +14,7 @@ import { events, type PlayedEvent, type Scene, type System, waitForIdleHost } fr
 import { buildClusterByHand } from './hand-written-cluster.ts';
 import { allowanceMs } from './judge.ts';
 import { Migration } from './migration.ts';
-import { check, clusterName, machines, options, release, variant } from './options.ts';
+import { check, clusterName, countFailedChecks, machines, options, release, variant } from './options.ts';
 import {
   listFilesOfNode,
   measureOutage,
@@ -91,6 +91,14 @@ async function waitUntilWhole(system: System): Promise<string> {
   return gatherVips(system);
 }
 
+/** The log also tells whether Pacemaker has throttled itself, which it reports every 30 s. */
+async function printLogsOfController(sinceS: number): Promise<void> {
+  for (const node of nodes)
+    printLine(
+      await cluster.run(node, `journalctl -t pacemaker-controld -o short-precise --since @${sinceS - 30}`),
+    );
+}
+
 async function repair(event: PlayedEvent, scene: Scene): Promise<void> {
   await event.repair?.(scene);
   // Pacemaker counts a start as failed if a cleanup interrupts it, so the manual waits first.
@@ -104,6 +112,7 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
   const active = await gatherVips(system);
   const scene: Scene = { cluster, system, nodes, active, next: active === 'lb1' ? 'lb2' : 'lb1' };
   const before = await readProcessesAndStarts();
+  const [sinceS, failuresBefore] = [Math.floor(Date.now() / 1000), countFailedChecks()];
   if (!options.busy || event.prepare !== waitForIdleHost) await event.prepare?.(scene);
   const failure = await measure(system, title, () => event.cause(scene));
   const failedActions = (await cluster.tryRun(scene.next, `crm_mon --output-as=xml | grep '<failure '`))
@@ -144,6 +153,7 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
   else checkEstimate(`the end of ${title}`, recovery, estimateMs(plan, 'failback'));
   check(failure.twoOwnersMs + recovery.twoOwnersMs === 0, `${title}: no VIP is on two nodes`);
   if (!event.failsService) check(failedActions === '', `${title}: no action fails ${failedActions}`);
+  if (countFailedChecks() > failuresBefore) await printLogsOfController(sinceS);
 }
 
 async function readFromNodes(script: string): Promise<string> {

@@ -26,7 +26,12 @@ export const variant = {
 };
 export const clusterName = process.env['KP2PCM_CLUSTER'] ?? 'services';
 
+let failedChecks = 0;
+export const countFailedChecks = (): number => failedChecks;
+
 export function check(isMet: boolean, text: string): void {
   printLine(`${isMet ? 'ok    ' : 'NOT OK'}  ${text}`);
-  if (!isMet) process.exitCode = 1;
+  if (isMet) return;
+  failedChecks++;
+  process.exitCode = 1;
 }
