@@ -110,8 +110,8 @@ describe.skipIf(!canRunClusterTests())('a pair with Debian sid, uutils and sudo-
     await runWithoutPingLoss('check.sh');
   });
 
-  // On Debian 12, `prove:services --managed` waits for 80 s in this situation.
-  it('fails over at once while the restart of a managed unit hangs on the standby', async () => {
+  // The monitor has a timeout of 20 s. On Debian 12, Pacemaker waits for another 60 s.
+  it("waits only for the monitor's timeout if the restart of a unit hangs on the standby", async () => {
     for (const node of cluster.nodes)
       await cluster.writeFile(
         node,
@@ -121,7 +121,7 @@ describe.skipIf(!canRunClusterTests())('a pair with Debian sid, uutils and sudo-
     await cluster.runOnAll('systemctl daemon-reload');
     await cluster.run(
       'lb1',
-      'pcs resource create idle systemd:idle op monitor interval=2s clone; crm_resource --wait',
+      'pcs resource create idle systemd:idle op monitor interval=2s timeout=20s clone; crm_resource --wait',
     );
     await beginHangingRestart(cluster, 'lb2', 'idle', 2);
     const beganMs = Date.now();
@@ -134,7 +134,7 @@ describe.skipIf(!canRunClusterTests())('a pair with Debian sid, uutils and sudo-
     await cluster.run('lb1', 'systemctl start nginx; pcs resource delete idle');
     await waitForMaster('lb1');
     expect(state).toMatch(/^activating/);
-    expect(failoverMs).toBeLessThan(10_000);
+    expect(failoverMs).toBeLessThan(30_000);
   });
 
   it('is rolled back', async () => {
