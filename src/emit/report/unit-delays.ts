@@ -22,6 +22,7 @@ const listUnits = (plan: Plan): Primitive[] =>
 
 /**
  * The monitor of a unit that systemd keeps restarting stays pending, and the next transition waits for it.
+ * Since Pacemaker 3.0.1, the executor ends that wait at the monitor's timeout, without cluster-delay.
  * With op_no_wait, it would not wait, but Pacemaker would overlook a failure that the monitor reports in that transition.
  */
 export function estimateCrashLoopDelayMs(plan: Plan): number {
@@ -34,18 +35,20 @@ export function estimateCrashLoopDelayMs(plan: Plan): number {
 /** Returns for how long the managed units can hold up a failover, or null if the plan has none. */
 export function describeDelaysByUnits(
   plan: Plan,
-): Record<'action' | 'units' | 'crashLoop' | 'followers' | 'stopOfFollowers', string> | null {
+): Record<'action' | 'units' | 'crashLoop' | 'monitor' | 'followers' | 'stopOfFollowers', string> | null {
   const units = listUnits(plan);
   if (units.length === 0) return null;
   const operations = units.flatMap((unit) => unit.operations);
   const cloned = new Set(getResourceLookupTables(plan).clones.map((clone) => clone.of));
   const followers = units.filter(({ id }) => !cloned.has(id));
   const stops = followers.flatMap((unit) => unit.operations.filter(({ name }) => name === 'stop'));
+  const crashLoopMs = estimateCrashLoopDelayMs(plan);
   return {
     action: formatSeconds(findLongestTimeoutMs(operations.filter(({ name }) => name !== 'monitor'))),
     units: formatNames(units),
     followers: formatNames(followers),
     stopOfFollowers: formatSeconds(findLongestTimeoutMs(stops)),
-    crashLoop: formatSeconds(estimateCrashLoopDelayMs(plan)),
+    crashLoop: formatSeconds(crashLoopMs),
+    monitor: formatSeconds(Math.max(0, crashLoopMs - clusterDelayMs)),
   };
 }

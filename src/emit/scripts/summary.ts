@@ -191,7 +191,7 @@ function listRisksOfCluster(plan: Plan): Sentence[] {
   return [
     ...listNewOutages(plan).map(({ text }) => text),
     delays &&
-      `A hanging unit, even on the standby, delays a failover by up to ${delays.action} (${delays.crashLoop} for a restart by systemd, before Pacemaker 3.0.1).`,
+      `A hanging unit, even on the standby, delays a failover by up to ${delays.action} (${delays.crashLoop} for a restart by systemd, ${delays.monitor} since Pacemaker 3.0.1).`,
     listDroppedVips(plan).length > 0 &&
       'Packets to VIPs with vrrp_strict or no_accept are dropped, as keepalived.conf demands. These VIPs may answer today.',
     plan.balancers?.[0]?.keeper === 'keepalived' &&

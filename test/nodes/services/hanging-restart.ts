@@ -1,4 +1,4 @@
-// A restart by systemd that does not end. Before Pacemaker 3.0.1, the next transition waits for the unit's monitor.
+// A restart by systemd that does not end. The next transition waits for the unit's monitor.
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
 
 const flag = '/run/hanging';
