@@ -219,7 +219,7 @@ export const withSuggestion: readonly MistakeCase[] = [
   ],
   [
     'a space in a keyword',
-    `virtual_server 192.0.2.9 80 {\n  delay _loop 6\n  lb_algo rr\n  lb_kind NAT\n  protocol TCP\n  real_server 192.0.2.20 80 {\n  }\n}\n${buildInstanceBlock()}`,
+    `virtual_server 192.0.2.10 80 {\n  delay _loop 6\n  lb_algo rr\n  lb_kind NAT\n  protocol TCP\n  real_server 192.0.2.20 80 {\n  }\n}\n${buildInstanceBlock()}`,
     'KP101',
     'delay _loop',
   ],
