@@ -2,15 +2,7 @@
 import { fencingDeviceS, readTimeOfRowS } from '../../data/announced-times.ts';
 
 /** What MIGRATION.md would call the effect of an event on the active node. */
-export type Pause =
-  | 'none'
-  | 'move'
-  | 'busy-disk'
-  | 'failed-service'
-  | 'second-start'
-  | 'death'
-  | 'late-disk'
-  | 'late-fencing';
+export type Pause = 'none' | 'move' | 'busy-disk' | 'failed-service' | 'death' | 'late-disk' | 'late-fencing';
 
 /** The client connects again after 2 s without an answer, so it notices a server that much later. */
 const clientTimeoutS = 2;
@@ -29,8 +21,6 @@ export function readAnnouncedPauseMs(report: string, pause: Pause): number {
     move: () => readRow('The active node stops'),
     'busy-disk': () => seconds.move() + readNumber(/keeps a disk busy.*? (\d+) s/),
     'failed-service': () => readRow('A service fails'),
-    'second-start': () =>
-      seconds.move() + readNumber(/Grace_Period \((\d+) s\)\. They also do if the server starts again/),
     death: () => readRow('The active node dies') + fencingDeviceS,
     'late-fencing': () => seconds.move() + readNumber(/tries again every (\d+) s/),
     'late-disk': () => seconds.move() + readNumber(/tries again after (\d+) s/),

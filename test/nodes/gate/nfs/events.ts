@@ -113,7 +113,7 @@ export const nfsEvents: Readonly<Record<string, NfsEvent>> = {
   },
   restarts: {
     cause: run('for _ in 1 2 3; do systemctl try-restart nfs-ganesha || :; sleep 1; done'),
-    pause: 'second-start',
+    pause: 'failed-service',
   },
   standby,
   daemons: adopt('daemons', 'death'),
