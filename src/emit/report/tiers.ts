@@ -68,6 +68,11 @@ function hasOtherQuorumPolicy({ cluster, nodes, followed = [] }: Plan): boolean 
 const isStorage = ({ agent }: Primitive): boolean =>
   /:(?:Filesystem|exportfs|nfsserver|nfsnotify|nfs-ganesha)$/.test(agent);
 
+const hasKernelServer = (plan: Plan): boolean =>
+  getResourceLookupTables(plan).services.some(({ agent }) =>
+    /:(?:exportfs|nfsserver|nfsnotify)$/.test(agent),
+  );
+
 const hasVirtualInterface = (plan: Plan): boolean =>
   usesRule('vmac')(plan) || getResourceLookupTables(plan).addresses.some(({ leaves }) => leaves);
 
@@ -90,6 +95,8 @@ export const tiers: readonly Tier[] = [
       ['sync groups', ({ instances }) => instances.some((group) => group.instances.length > 1)],
       ['the quorum device', ({ cluster }) => cluster.quorumDevice !== undefined],
       ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
+      ['fencing devices', ({ cluster }) => cluster.fencing === 'devices'],
+      ['disks and nfs-ganesha', (plan) => getResourceLookupTables(plan).services.some(isStorage)],
       ['`--plain`', ({ plain }) => plain === true],
       ['updates'],
       ['check.sh'],
@@ -106,9 +113,16 @@ export const tiers: readonly Tier[] = [
       ['routes that need the agent `ip-route`', needsOwnAgent('ip-route')],
       ['VIPs that need the agent `vip`', needsOwnAgent('vip')],
       ['another quorum policy than the default', hasOtherQuorumPolicy],
-      ['fencing devices', ({ cluster }) => cluster.fencing === 'devices'],
+      [
+        'fencing devices in a pair',
+        ({ cluster, nodes }) => cluster.fencing === 'devices' && nodes.length < 3,
+      ],
       ['a watchdog', ({ cluster }) => cluster.watchdog !== undefined],
-      ['disks and NFS', (plan) => getResourceLookupTables(plan).services.some(isStorage)],
+      ["the kernel's NFS server", hasKernelServer],
+      [
+        'disks without fencing',
+        (plan) => getResourceLookupTables(plan).hasMounts && plan.cluster.fencing === 'none',
+      ],
       ['`vrrp_strict` or `no_accept`', usesRule('no-accept')],
       ['`use_vmac` or `use_ipvlan`', hasVirtualInterface],
       ['`--agents fast`', (plan) => profileOf(plan) === 'fast'],

@@ -49,6 +49,22 @@ it('a form of the gate uses each stable feature that a plan can show', async () 
   expect(shown.filter(({ isUsedBy }) => !plans.some(isUsedBy)).map(({ name }) => name)).toEqual([]);
 });
 
+it('the NFS form is stable, but not as a pair or without its fencing', async () => {
+  const { nfs } = forms;
+  const nodes = ['lb1', 'lb2'];
+  const devices = { switch: { agent: 'fence_switch', nodes } };
+  const plans = await Promise.all([
+    planForm(['whole', nfs]),
+    planForm(['pair', { ...nfs, nodes, settings: { ...nfs.settings, fencing: { devices } } }]),
+    planForm(['unfenced', { ...nfs, settings: { ...nfs.settings, fencing: 'none' } }]),
+  ]);
+  expect(plans.map(nameFeaturesOutsideStableTier)).toEqual([
+    '',
+    'Limited: fencing devices in a pair.',
+    'Limited: disks without fencing.',
+  ]);
+});
+
 it('a bare pair uses only two features, so no feature is found in the gate by accident', () => {
   const { plan } = planNodes(renderVrrpPair({ lines: 'track_interface {\neth0\n}' }));
   const used = tiers.flatMap(({ features }) => features.filter(([, isUsedBy]) => isUsedBy?.(plan)));
@@ -56,8 +72,11 @@ it('a bare pair uses only two features, so no feature is found in the gate by ac
 });
 
 it('a plan counts as stable only if the gate has each kind of its resources', async () => {
+  // The gate has a simulated power switch, which stands for every fencing device.
   const listKinds = (plan: Plan): string[] =>
-    getResourceLookupTables(plan).primitives.map(({ origin, agent }) => `${origin.rule} ${agent}`);
+    getResourceLookupTables(plan).primitives.map(
+      ({ origin, agent }) => `${origin.rule} ${agent.replace(/^stonith:.*/, 'stonith')}`,
+    );
   const tested = new Set((await planGate()).flatMap(listKinds));
   const stable = [...getFixturePlans().values()].filter((plan) => nameFeaturesOutsideStableTier(plan) === '');
   expect(stable.length).toBeGreaterThan(10);
