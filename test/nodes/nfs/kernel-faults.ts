@@ -94,7 +94,11 @@ const faults: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
     await waitPatiently(
       'the server runs again',
       async () => Number((await cluster.tryRun(active, 'cat /proc/fs/nfsd/threads')).stdout) > 0,
-    );
+    ).catch(async (error) => {
+      // Without the manual's remedy, the clients would wait for ever, and no further fault would be played.
+      await cluster.run(active, 'pcs resource restart nfs-server');
+      throw error;
+    });
     await waitUntilWhole(scene);
   },
   // The power switch of the test nodes needs no network, but a real fencing device would be out of reach.
