@@ -75,10 +75,10 @@ describe('the advice of the verdict', () => {
     );
   });
 
-  it('leaves out --manage-services without a risk, and the report offers it as experimental', async () => {
+  it('leaves out --manage-services without a risk, and the report offers it', async () => {
     writePair('pidof nginx');
     await kp2pcm(['-o', 'out', ...nodes]);
-    expect(readText('out', 'MIGRATION.md')).toContain('the experimental `--manage-services`');
+    expect(readText('out', 'MIGRATION.md')).toContain('manage the services** with `--manage-services`');
     expect(readText('out', 'RUNBOOK.md')).toMatch(/--manage-services.*moves no VIP while a service starts/);
     expect(readPlan('out').advice?.options).toEqual(['--quorum-device', 'HOST']);
   });
@@ -99,7 +99,6 @@ describe('the advice of the verdict', () => {
     writePair(classic);
     const { stderr } = await kp2pcm(['--plain', '-o', 'out', ...nodes]);
     const before = readPlan('out').advice?.costs.join();
-    expect(stderr).toContain('Managed services are experimental.');
     await kp2pcm(findAdvisedArguments(stderr));
     for (const text of [before, readText('out', 'MIGRATION.md')]) expect(text).toContain('now fail back');
   });

@@ -20,7 +20,7 @@ export const featuresByGuidePage: Readonly<Record<string, readonly string[]>> = 
   'plain.md': ['`--plain`'],
   'rehearsal.md': ['`rehearse`'],
   'rollback.md': ['the rollback'],
-  'services.md': ['check scripts', 'notify scripts', 'managed services'],
+  'services.md': ['check scripts', 'notify scripts', '`--manage-services`', 'other services of kp2pcm.yaml'],
   'troubleshooting.md': [],
   'upgrading.md': ['updates'],
 };

@@ -68,6 +68,11 @@ function hasOtherQuorumPolicy({ cluster, nodes, followed = [] }: Plan): boolean 
 const isStorage = ({ agent }: Primitive): boolean =>
   /:(?:Filesystem|exportfs|nfsserver|nfsnotify|nfs-ganesha)$/.test(agent);
 
+const hasDeclaredService = (plan: Plan): boolean =>
+  getResourceLookupTables(plan).services.some(
+    (service) => service.origin.rule === 'service' && !isStorage(service),
+  );
+
 const hasKernelServer = (plan: Plan): boolean =>
   getResourceLookupTables(plan).services.some(({ agent }) =>
     /:(?:exportfs|nfsserver|nfsnotify)$/.test(agent),
@@ -97,6 +102,7 @@ export const tiers: readonly Tier[] = [
       ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
       ['fencing devices', ({ cluster }) => cluster.fencing === 'devices'],
       ['disks and nfs-ganesha', (plan) => getResourceLookupTables(plan).services.some(isStorage)],
+      ['`--manage-services`', usesRule('managed-service', 'notified-service')],
       ['`--plain`', ({ plain }) => plain === true],
       ['updates'],
       ['check.sh'],
@@ -136,7 +142,7 @@ export const tiers: readonly Tier[] = [
     meaning:
       'Read the known faults, and test each failover yourself before you rely on it. It has had serious faults, or has no regular test on live nodes.',
     features: [
-      ['managed services', (plan) => !getResourceLookupTables(plan).services.every(isStorage)],
+      ['other services of kp2pcm.yaml', hasDeclaredService],
       ['databases and DRBD', ({ followed = [] }) => followed.length > 0],
       ['LVS', ({ balancers = [] }) => balancers.length > 0],
       ['five or more nodes', ({ nodes }) => nodes.length > 4],

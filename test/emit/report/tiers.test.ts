@@ -72,10 +72,10 @@ it('a bare pair uses only two features, so no feature is found in the gate by ac
 });
 
 it('a plan counts as stable only if the gate has each kind of its resources', async () => {
-  // The gate has a simulated power switch, which stands for every fencing device.
+  // The gate's simulated power switch stands for every fencing device, and its units stand for every unit.
   const listKinds = (plan: Plan): string[] =>
     getResourceLookupTables(plan).primitives.map(
-      ({ origin, agent }) => `${origin.rule} ${agent.replace(/^stonith:.*/, 'stonith')}`,
+      ({ origin, agent }) => `${origin.rule} ${agent.replace(/^(stonith|systemd):.*/, '$1')}`,
     );
   const tested = new Set((await planGate()).flatMap(listKinds));
   const stable = [...getFixturePlans().values()].filter((plan) => nameFeaturesOutsideStableTier(plan) === '');

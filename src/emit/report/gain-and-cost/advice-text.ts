@@ -35,9 +35,8 @@ export function introduceAdvice({ options, benefit, remainingWarning }: ShownAdv
   const machine = options.includes(thirdMachine)
     ? ` Replace ${thirdMachine} with a small third machine, which many clusters can share.`
     : '';
-  const tier = options.includes('--manage-services') ? ' Managed services are experimental.' : '';
   const condition = remainingWarning ? ` and once ${remainingWarning} is resolved,` : '';
-  return `With ${options.join(' ')},${condition} ${benefit ?? 'the migration is worth it if you need its gains'}.${machine}${tier}`;
+  return `With ${options.join(' ')},${condition} ${benefit ?? 'the migration is worth it if you need its gains'}.${machine}`;
 }
 
 export function listGainsAndCostsOfAdvice({ gains, costs }: Advice): string[] {
