@@ -1,6 +1,6 @@
 // Some agents of the distribution answer "not configured" for a cause on one node, and Pacemaker then stops their VIPs
 // on all nodes. No parameter avoids that. on-fail=ignore would start the VIPs without their service or their data. So a
-// plan runs these agents through templates/agents/local-errors, which is installed under the name of each agent.
+// plan runs these agents through wrappers of the same name, which share templates/agents/parts/local-errors.sh.
 
 /** For each wrapped agent, the causes on one node for which it answers "not configured". */
 export const localCausesByAgent = {

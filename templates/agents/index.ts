@@ -19,8 +19,7 @@ const agentTable = {
   },
   addresses: { aliasOf: 'vip', description: 'variant of the vip agent, for many VIPs in one resource' },
   exportfs: {
-    file: 'local-errors',
-    description: 'wrapper that keeps an error of ocf:heartbeat:exportfs on one node',
+    description: 'wrapper that keeps an error of ocf:heartbeat:exportfs on one node, and checks the server',
   },
   Filesystem: {
     file: 'local-errors',

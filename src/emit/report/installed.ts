@@ -87,9 +87,10 @@ function explainWhyCustomAgentIsNeeded(
   offer: CheckOffer | undefined,
 ) {
   const cause = getOwnProperty(localCausesByAgent, agent.replace('ocf:kp2pcm:', ''));
+  const further = agent === 'ocf:kp2pcm:exportfs' ? '. It also notices an NFS server without threads' : '';
   if (cause)
     return {
-      does: `runs ${unwrapAgent(agent)}, and keeps it from stopping the VIPs on all nodes if one node ${cause}`,
+      does: `runs ${unwrapAgent(agent)}, and keeps it from stopping the VIPs on all nodes if one node ${cause}${further}`,
       without: `Define the service in kp2pcm.yaml with \`agent: ${unwrapAgent(agent)}\`, and accept that risk.`,
     };
   if (isDatabaseWrapper(agent))

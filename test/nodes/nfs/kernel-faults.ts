@@ -72,8 +72,13 @@ const cutPower = (...nodes: readonly string[]): Loss => ({
   switchOff: nodes.map((each) => `${inside} power-off ${each}`).join('\n'),
 });
 
-const requireFencing = ({ cluster, active, others: [witness = ''] }: Scene): Promise<string> =>
-  cluster.run(witness, `stonith_admin --history ${active} | grep successful`);
+async function readFencingHistory({ cluster, active, others: [witness = ''] }: Scene): Promise<string> {
+  return (await cluster.tryRun(witness, `stonith_admin --history ${active} | grep successful`)).stdout;
+}
+
+async function requireFencing(scene: Scene): Promise<void> {
+  if ((await readFencingHistory(scene)) === '') throw new Error(`${scene.active} was not fenced.`);
+}
 
 const faults: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
   'the active node dies, is fenced and returns': async (scene) => {
@@ -82,22 +87,27 @@ const faults: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
   },
   'the active node reboots': async (scene) => {
     const { cluster, active } = scene;
+    const before = await readFencingHistory(scene);
     await cluster.tryRun(active, 'systemctl poweroff --no-block');
     await waitForExit(cluster, `/run/cluster/nodes/${active}/pid`);
     await cluster.powerOff(active);
     await bootAfterFailover(scene);
+    if ((await readFencingHistory(scene)) === before) return;
+    const stops = await cluster.tryRun(
+      active,
+      "grep -aiE 'error|_stop_0' /var/log/pacemaker/pacemaker.log | tail -n 60",
+    );
+    throw new Error(`The node was fenced.\n${stops.stdout}`);
   },
   // The threads end, while systemd still calls the unit active.
   'the server crashes': async (scene) => {
     const { cluster, active } = scene;
     await cluster.run(active, 'echo 0 >/proc/fs/nfsd/threads');
-    await waitPatiently(
-      'the server runs again',
-      async () => Number((await cluster.tryRun(active, 'cat /proc/fs/nfsd/threads')).stdout) > 0,
-    ).catch(async (error) => {
-      // Without the manual's remedy, the clients would wait for ever, and no further fault would be played.
-      await cluster.run(active, 'pcs resource restart nfs-server');
-      throw error;
+    // The server restarts or the group moves, depending on which monitor runs first.
+    await waitPatiently('the node of the VIP runs the server', async () => {
+      const [holder] = await cluster.findNodesWithAddress(vip);
+      if (holder === undefined) return false;
+      return Number((await cluster.tryRun(holder, 'cat /proc/fs/nfsd/threads')).stdout) > 0;
     });
     await waitUntilWhole(scene);
   },
