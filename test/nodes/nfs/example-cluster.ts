@@ -37,6 +37,14 @@ export async function fetchServerPackage(): Promise<string> {
 }
 
 /**
+ * On a machine of its own, lockd ends with the server and releases the locks of NFS 3. Here the client keeps the shared
+ * lockd alive, so the locks would keep the disk busy.
+ */
+const releaseLocksAtStop = `[Service]
+ExecStopPost=-/bin/sh -c 'mountpoint -q /data && echo /data >/proc/fs/nfsd/unlock_filesystem'
+`;
+
+/**
  * Installs the NFS server, the shared disk and the fence agent on the servers.
  *
  * @param disk the device number of the shared disk, as MAJOR:MINOR
@@ -60,6 +68,7 @@ export async function installServers(
       '/etc/keepalived/keepalived.conf',
       readExample(`${node}/etc/keepalived/keepalived.conf`),
     );
+    await cluster.writeFile(node, '/etc/systemd/system/nfs-server.service.d/lockd.conf', releaseLocksAtStop);
     await cluster.writeFile(node, '/etc/exports', readExample('node1/etc/exports'));
     await cluster.writeFile(node, '/etc/fstab', readExample('node1/etc/fstab'));
     await cluster.run(
