@@ -75,8 +75,16 @@ const hasDeclaredService = (plan: Plan): boolean =>
 
 const hasKernelServer = (plan: Plan): boolean =>
   getResourceLookupTables(plan).services.some(({ agent }) =>
-    /:(?:exportfs|nfsserver|nfsnotify)$/.test(agent),
+    /:(?:exportfs|nfsserver|nfsnotify|nfs-(?:kernel-)?server)$/.test(agent),
   );
+
+const hasManagedUnits = usesRule('managed-service', 'notified-service');
+
+/** The gate has no unit that holds data, so a database counts even if the cluster only restarts it. */
+const managesDatabase = (plan: Plan): boolean =>
+  (plan.followed ?? []).length > 0 ||
+  usesAgent('systemd:drbd')(plan) ||
+  (hasManagedUnits(plan) && (plan.databases ?? []).length > 0);
 
 const hasVirtualInterface = (plan: Plan): boolean =>
   usesRule('vmac')(plan) || getResourceLookupTables(plan).addresses.some(({ leaves }) => leaves);
@@ -102,7 +110,7 @@ export const tiers: readonly Tier[] = [
       ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
       ['fencing devices', ({ cluster }) => cluster.fencing === 'devices'],
       ['disks and nfs-ganesha', (plan) => getResourceLookupTables(plan).services.some(isStorage)],
-      ['`--manage-services`', usesRule('managed-service', 'notified-service')],
+      ['`--manage-services`', hasManagedUnits],
       ['`--plain`', ({ plain }) => plain === true],
       ['updates'],
       ['check.sh'],
@@ -143,7 +151,7 @@ export const tiers: readonly Tier[] = [
       'Read the known faults, and test each failover yourself before you rely on it. It has had serious faults, or has no regular test on live nodes.',
     features: [
       ['other services of kp2pcm.yaml', hasDeclaredService],
-      ['databases and DRBD', ({ followed = [] }) => followed.length > 0],
+      ['databases and DRBD', managesDatabase],
       ['LVS', ({ balancers = [] }) => balancers.length > 0],
       ['five or more nodes', ({ nodes }) => nodes.length > 4],
       ['instances without a VIP', ({ warnings = [] }) => warnings.some(({ code }) => code === 'KP347')],

@@ -65,6 +65,19 @@ it('the NFS form is stable, but not as a pair or without its fencing', async () 
   ]);
 });
 
+it.each([
+  ['nginx', ''],
+  ['postgresql', 'Experimental: databases and DRBD.'],
+  ['mariadb', 'Experimental: databases and DRBD.'],
+  ['redis-server', 'Experimental: databases and DRBD.'],
+  ['drbd', 'Experimental: databases and DRBD.'],
+  ['nfs-server', "Limited: the kernel's NFS server."],
+])('a pair that manages the unit %s is named %j', (unit, text) => {
+  const before = `vrrp_script chk {\nscript "/usr/bin/systemctl is-active ${unit}"\n}\n`;
+  const files = renderVrrpPair({ before, lines: 'track_script {\nchk\n}' });
+  expect(nameFeaturesOutsideStableTier(planNodes(files, { manageServices: true }).plan)).toBe(text);
+});
+
 it('a bare pair uses only two features, so no feature is found in the gate by accident', () => {
   const { plan } = planNodes(renderVrrpPair({ lines: 'track_interface {\neth0\n}' }));
   const used = tiers.flatMap(({ features }) => features.filter(([, isUsedBy]) => isUsedBy?.(plan)));
