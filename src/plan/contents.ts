@@ -102,3 +102,11 @@ function buildResourceLookupTables({ resources, instances, constraints }: PlanBo
 
 /** True if a parameter of an agent of kp2pcm holds the command of a check or of a notify script. */
 export const isCommandParameter = (name: string): boolean => /^(?:command|notify(?:_[a-z]+)?)$/.test(name);
+
+/** True if a VIP leaves its virtual MAC address at the cutover, to which the user of migrate.sh must agree. */
+export const changesMacAddress = ({ instances }: PlanBody): boolean =>
+  instances.some(({ addresses }) => addresses.some(({ leaves }) => leaves));
+
+/** Returns the option of migrate.sh that this plan requires, after a space, or ''. */
+export const formatRequiredOption = (plan: PlanBody): string =>
+  changesMacAddress(plan) ? ' --accept-new-mac' : '';

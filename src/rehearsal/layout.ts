@@ -3,6 +3,7 @@ import { buildConfigDocument } from '../emit/config-document.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { readNodeConfigurations } from '../keepalived/read-nodes.ts';
 import type { TranslateInput } from '../pipeline/input-and-result.ts';
+import { changesMacAddress } from '../plan/contents.ts';
 import type { VerificationSubject } from '../plan/pacemaker-state.ts';
 import type { Plan } from '../plan/plan.ts';
 import { listRehearsalObstacles } from '../plan/rehearsal-obstacles.ts';
@@ -81,10 +82,6 @@ function locateIncludedFile(mainPath: string, path: string): string {
   const start = ['etc', 'keepalived'].slice(0, Math.max(0, 2 - (directory.length - common)));
   return `/${[...start, ...parts.slice(common)].join('/')}`;
 }
-
-/** True if a VIP leaves its virtual MAC address at the cutover, to which the user of migrate.sh must agree. */
-export const changesMacAddress = ({ instances }: Plan): boolean =>
-  instances.some(({ addresses }) => addresses.some(({ leaves }) => leaves));
 
 /** Lists what a rehearsal of this cluster does not show, as sentences for its result. */
 export function listWhatIsNotRehearsed({ plan, nodes, networks, units }: Layout): string[] {

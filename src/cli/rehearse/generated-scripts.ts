@@ -1,8 +1,8 @@
 import { getStateDirectoryPath } from '../../emit/plain/scripts.ts';
 import { checksumsName } from '../../emit/scripts/scripts.ts';
+import { formatRequiredOption } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findWarnings } from '../../plan/warnings.ts';
-import { changesMacAddress } from '../../rehearsal/layout.ts';
 import type { ScriptRun } from '../../rehearsal/result.ts';
 import { summariseScriptRun } from '../../rehearsal/script-output.ts';
 import { quoteText } from '../../shell/quote-text.ts';
@@ -62,7 +62,7 @@ export type ScriptName = 'migrate.sh' | 'check.sh' | 'rollback.sh';
 function writeScriptCommand(name: ScriptName, plan: Plan): string {
   const run = `timeout ${timeoutS} bash`;
   const devicePassword = plan.cluster.quorumDevice ? ' --device-password-file /root/password' : '';
-  const newMac = changesMacAddress(plan) ? ' --accept-new-mac' : '';
+  const newMac = formatRequiredOption(plan);
   // The nodes have stand-ins for the user's scripts.
   // Preflight also stops at a command in keepalived.conf that controls Keepalived, whose loss a rehearsal should show.
   const standIns =

@@ -2,6 +2,7 @@ import type { Diagnostic } from '../../../grammar/source/diagnostic.ts';
 import { nameUnseenInput } from '../../emit/report/gain-and-cost/unseen-input.ts';
 import { chooseFirstStep, judgePlan, listOpenRisks } from '../../emit/report/gain-and-cost/verdict.ts';
 import { isMissingInclude } from '../../emit/report/outcomes.ts';
+import { formatRequiredOption } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { CommandResult } from '../session.ts';
 
@@ -56,7 +57,7 @@ function chooseNextStep(script: string, plan: Plan): string {
     return `${chooseFirstStep(plan)}. Do not run the script yet.`;
   if (!plan.plain) {
     const pageLength = script.split('\n').findIndex((line) => line.startsWith('# Below this line'));
-    return `read the script’s first ${pageLength} lines, and run it as root on a node: bash migrate.sh --install`;
+    return `read the script’s first ${pageLength} lines, and run it as root on a node: bash migrate.sh --install${formatRequiredOption(plan)}`;
   }
   const names = plan.nodes.flatMap(({ variable }) => variable ?? []);
   const hint = names.length > 0 ? ' (with the real names of the nodes)' : '';

@@ -1,7 +1,7 @@
 // The first lines of migrate.sh and rollback.sh, in their full and plain forms.
 
 import { groupByKey } from '../../collections/group-by-key.ts';
-import { getResourceLookupTables } from '../../plan/contents.ts';
+import { formatRequiredOption, getResourceLookupTables } from '../../plan/contents.ts';
 import { estimateFailoverWithFencingDelayMs } from '../../plan/downtime-by-event.ts';
 import {
   rankDiagnosticBySeverity,
@@ -38,7 +38,12 @@ function formatRow(label: string, ...sentences: Sentence[]): string[] {
 
 /** Returns the comment lines for the templates. Both scripts have `vips`, followed by their own lines. */
 export function summarizeScripts(plan: Plan) {
-  return { vips: describeVips(plan), migration: summarizeMigration(plan), rollback: summarizeRollback(plan) };
+  return {
+    vips: describeVips(plan),
+    migration: summarizeMigration(plan),
+    rollback: summarizeRollback(plan),
+    usage: [`Run as root on one node:   bash migrate.sh --install${formatRequiredOption(plan)}`],
+  };
 }
 
 function describeVips(plan: Plan): string[] {

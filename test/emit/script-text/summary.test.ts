@@ -21,6 +21,13 @@ const planVips = (count: number): Plan =>
   planNodes(renderVrrpPair({ addresses: Array.from({ length: count }, (_, at) => `192.0.2.${at + 10}/24`) }))
     .plan;
 
+it.each([
+  ['', 'bash migrate.sh --install\n'],
+  ['use_vmac', 'bash migrate.sh --install --accept-new-mac\n'],
+])('the command to run has the option that a pair with %j requires', (lines, command) => {
+  expect(renderPlanPage(planNodes(renderVrrpPair({ lines })).plan).text).toContain(command);
+});
+
 it('the first 20 lines of each migrate.sh have all rows, and say whether not to run it', () => {
   for (const [name, plan] of getFixturePlans()) {
     const lines = readFirstLines(plan);
