@@ -27,7 +27,7 @@ import type { RoutingHost } from './routing-host.ts';
 
 afterEach(destroyTestHosts);
 
-const [success, genericError, notInstalled, notConfigured] = [0, 1, 5, 6];
+const [success, notInstalled, notConfigured] = [0, 5, 6];
 
 function planServices(services: object, before = '', lines: readonly string[] = []): Plan {
   const companion = parseCompanion(JSON.stringify({ fencing: 'none', services }));
@@ -224,21 +224,22 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a start
   });
 
   it.each([
-    [8, success, ''],
-    [0, genericError, 'stop nfs-server.service\n'],
-  ])('of an export follows the %i threads of the server', async (threads, expected, call) => {
+    [8, ''],
+    [0, 'stop nfs-server.service\n'],
+  ])('of an NFS server with %i threads is left to its own monitor', async (threads, call) => {
     const host = await createTestHost();
     const calls = join(host.folder, 'calls');
     writeFileSync(calls, '');
     writeProgram(host, 'exportfs', `echo '${host.folder} 192.0.2.0/24'`);
+    writeProgram(host, 'logger', ':');
     writeProgram(host, 'systemctl', `if [ "$1" = stop ]; then echo "$*" >>${calls}; fi`);
     const setThreads = `echo ${threads} >/proc/fs/nfsd/threads && exec "$@"`;
     const path = `PATH=${host.folder}:${process.env['PATH']}`;
     const prefix = [...withMounts('/proc/fs', '/proc/fs/nfsd'), 'sh', '-c', setThreads, 'sh', 'env', path];
     const plan = planServices({ nfs: { follows: 'VI_1', nfs: nfs(host.folder) } });
     const resource = findResource(plan, 'exportfs');
-    expect(compareAgents(host, resource, 'start', prefix)).toEqual([success, expected]);
-    expect(compareAgents(host, resource, 'monitor', prefix)).toEqual([success, expected]);
-    expect(readFileSync(calls, 'utf8')).toBe(call.repeat(2));
+    expect(compareAgents(host, resource, 'start', prefix)).toEqual([success, success]);
+    expect(compareAgents(host, resource, 'monitor', prefix)).toEqual([success, success]);
+    expect(readFileSync(calls, 'utf8')).toBe(call);
   });
 });

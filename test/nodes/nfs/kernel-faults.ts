@@ -103,12 +103,10 @@ const faults: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
   'the server crashes': async (scene) => {
     const { cluster, active } = scene;
     await cluster.run(active, 'echo 0 >/proc/fs/nfsd/threads');
-    // The server restarts or the group moves, depending on which monitor runs first.
-    await waitPatiently('the node of the VIP runs the server', async () => {
-      const [holder] = await cluster.findNodesWithAddress(vip);
-      if (holder === undefined) return false;
-      return Number((await cluster.tryRun(holder, 'cat /proc/fs/nfsd/threads')).stdout) > 0;
-    });
+    await waitPatiently(
+      'the server runs again',
+      async () => Number((await cluster.tryRun(active, 'cat /proc/fs/nfsd/threads')).stdout) > 0,
+    );
     await waitUntilWhole(scene);
   },
   // The power switch of the test nodes needs no network, but a real fencing device would be out of reach.
