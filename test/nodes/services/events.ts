@@ -30,6 +30,8 @@ export interface PlayedEvent {
   readonly checkMs?: number;
   /** What the report adds to that row for services that the cluster does not manage. */
   readonly unmanagedMs?: number;
+  /** What managed units may cost beyond the usual allowance over Keepalived. */
+  readonly managedMs?: number;
   /** True if systemd keeps restarting the units. For managed units, the report names a further delay. */
   readonly isCrashLoop?: true;
   /** How often a service without `Restart=` crashes. If it is managed, each crash costs a failover and a failback. */
@@ -89,6 +91,9 @@ export const waitForIdleHost: Step = async ({ cluster, system, next }) => {
 export const events: readonly PlayedEvent[] = [
   {
     title: 'a crash',
+    estimate: 'failedService',
+    // If the monitor runs before the checks, the VIP waits for the unit's stop, whose result Pacemaker reads after 2 s.
+    managedMs: 2000,
     failsService: true,
     cause: async ({ cluster, active }) => {
       await cluster.run(active, signal('KILL'));

@@ -108,7 +108,7 @@ async function repair(event: PlayedEvent, scene: Scene): Promise<void> {
 }
 
 async function play(system: System, event: PlayedEvent, plan: Plan): Promise<void> {
-  const { title, estimate, checkMs = 0, unmanagedMs = 0, finding } = event;
+  const { title, estimate, checkMs = 0, unmanagedMs = 0, managedMs = 0, finding } = event;
   const active = await gatherVips(system);
   const scene: Scene = { cluster, system, nodes, active, next: active === 'lb1' ? 'lb2' : 'lb1' };
   const before = await readProcessesAndStarts();
@@ -131,7 +131,8 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
   }
   outagesOfPacemaker.set(title, failure);
   const loopMs = event.isCrashLoop ? estimateCrashLoopDelayMs(plan) : 0;
-  const limitMs = (outagesOfKeepalived.get(title)?.failedMs ?? Infinity) + allowanceMs + loopMs;
+  const extraMs = allowanceMs + loopMs + (variant.isManaged ? managedMs : 0);
+  const limitMs = (outagesOfKeepalived.get(title)?.failedMs ?? Infinity) + extraMs;
   if (event.crashes && variant.isManaged)
     checkEstimate(
       title,
