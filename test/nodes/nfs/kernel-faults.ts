@@ -124,11 +124,16 @@ const faults: Readonly<Record<string, (scene: Scene) => Promise<unknown>>> = {
     }),
 };
 
+/** A node gets a new network namespace at each boot. The shared lockd would later use the freed one, and panic. */
+const keepNamespacesOf = (servers: readonly string[]): string =>
+  `for node in ${servers.join(' ')}; do mount --bind /run/netns/$node "$(mktemp -p /run/cluster)"; done`;
+
 export function listFaults(
   cluster: LiveCluster,
   servers: readonly string[],
 ): (readonly [string, () => Promise<unknown>])[] {
   const findScene = async (): Promise<Scene> => {
+    await cluster.runNetworkScript(keepNamespacesOf(servers));
     const [active = ''] = await cluster.findNodesWithAddress(vip);
     return { cluster, servers, active, others: servers.filter((node) => node !== active) };
   };

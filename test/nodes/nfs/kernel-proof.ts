@@ -61,10 +61,10 @@ async function runEvents(cluster: LiveCluster, settings: ProofSettings): Promise
   }
   for (const client of clients) failures.push(...(await client.readBack()));
   failures.push(...(await releaseDisk(cluster)));
-  // lockd must end while the network namespaces exist. Otherwise it uses a freed one, and the kernel panics.
-  for (const node of servers) await cluster.run(node, 'systemctl stop keepalived nfs-server');
   const history = await mounts.stop();
   printLine(`The disk was mounted on: ${history.join(', ')}`);
+  // lockd must end while the network namespaces exist. Otherwise it uses a freed one, and the kernel panics.
+  for (const node of servers) await cluster.run(node, 'systemctl stop keepalived nfs-server');
   return history.some((nodes) => nodes.includes(' '))
     ? [...failures, 'Two nodes had the disk mounted.']
     : failures;
