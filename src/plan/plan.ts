@@ -209,11 +209,10 @@ export interface Property {
 /** A node that acts as an IPVS load balancer, and the program that manages its IPVS table after the migration. */
 export interface Balancer {
   readonly node: string;
-  /**
-   * The program that maintains the IPVS table after the migration. This is either Keepalived, running without VRRP in a
-   * separate systemd unit, or ldirectord, running as a Pacemaker clone.
-   */
+  /** Keepalived runs without VRRP in a separate systemd unit, and ldirectord runs as a Pacemaker clone. */
   readonly keeper: 'keepalived' | 'ldirectord';
+  /** The virtual servers that have one address, as ipvsadm prints them. Absent in plans before 1.0. */
+  readonly services?: readonly string[];
   readonly origin: Origin;
 }
 

@@ -31,6 +31,7 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
   ],
   'virtual-rule': ['adds a policy routing rule', 'Move the rule to the network configuration of every node.'],
   'track-unit': ['tests whether a unit is active', 'Define the service in kp2pcm.yaml, with `needed-by`.'],
+  'checker-check': ['tests whether the health checker runs', 'Translate with `--lvs ldirectord`.'],
   'track-script': [
     'runs a track script',
     'If the script only checks whether a service is running, list that service under `checks` in ' +

@@ -14,7 +14,7 @@ import { createCommandMasker } from '../masked-commands.ts';
 import { type Artefact, type ArtefactName, runbookMark, runbookName } from '../output-files.ts';
 import { buildReportDataForPlainMode } from '../plain/report-data.ts';
 import { renderTemplate } from '../render.ts';
-import { listPackagesOfAgents } from '../scripts/needs.ts';
+import { listAgentsAndChecker, listPackagesOfAgents } from '../scripts/needs.ts';
 import { isAgentFile } from '../scripts/parts.ts';
 import { buildHealthCheckTableRows } from './checks.ts';
 import { buildClusterDrawingLegend, drawClusterDiagram } from './cluster-drawing.ts';
@@ -85,7 +85,7 @@ function describeSecretSources({ secrets }: Plan): string {
  * mentions the names that differ on Ubuntu and RHEL. templates/scripts/migrate/packages.sh installs these packages.
  */
 function describeRequiredPackages(plan: Plan): string {
-  const agents = getResourceLookupTables(plan).primitives.map(({ agent }) => agent);
+  const agents = listAgentsAndChecker(plan);
   const debian = [
     ...['pacemaker', 'corosync', 'pcs', 'resource-agents'],
     ...(plan.cluster.quorumDevice ? ['corosync-qdevice'] : []),

@@ -1,6 +1,7 @@
 import { findReleasesWithSameParsing } from '../../../grammar/source/release.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { listEditWords } from '../../keepalived/scripts/line-edits.ts';
+import { checkerUnit } from '../../mapping/checker-unit.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { listAcceptedControls } from '../../plan/control-places.ts';
 import { mapGroupsToClonedServices } from '../../plan/downtime-by-event.ts';
@@ -35,6 +36,8 @@ const requirements: Readonly<Record<string, Requirement>> = {
     debian: 'ldirectord',
     fedora: 'ldirectord',
   },
+  // Without ipvsadm, the cutover would send clients to a real server that has failed.
+  [checkerUnit]: { programs: ['ipvsadm'], debian: 'ipvsadm', fedora: 'ipvsadm' },
   'ocf:heartbeat:nfsserver': { programs: ['exportfs'], debian: 'nfs-kernel-server', fedora: 'nfs-utils' },
   'ocf:heartbeat:nfsnotify': {
     programs: ['killall', 'pgrep', 'sm-notify'],
@@ -66,6 +69,12 @@ function lookUpRequirementsOfAgent(agent: string): Requirement {
 
 const lookUpRequirements = (agents: readonly string[]): Requirement[] =>
   [...new Set(agents.map(unwrapAgent))].sort().map(lookUpRequirementsOfAgent);
+
+/** Lists the agents of a plan, and the health checker if it is Keepalived. */
+export const listAgentsAndChecker = (plan: Plan): string[] => [
+  ...getResourceLookupTables(plan).primitives.map(({ agent }) => agent),
+  ...(plan.balancers?.[0]?.keeper === 'keepalived' ? [checkerUnit] : []),
+];
 
 /** Lists the packages that resource agents need in addition to those of the cluster. */
 export function listPackagesOfAgents(agents: readonly string[], system: 'debian' | 'fedora'): string[] {
@@ -207,7 +216,7 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
       ...(user === '' && group === '' ? [] : ['as', user]),
       ...(group === '' ? [] : [group]),
     ]),
-    ...listAgentRequirements(primitives.map(({ agent }) => agent)),
+    ...listAgentRequirements(listAgentsAndChecker(plan)),
     ...listChecksThatAffectPlacement(plan),
     ...listRoleCheckDeclarations(plan),
     ...listStopDeclarations(plan, formatNodeName),
@@ -232,6 +241,9 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
           ],
         ]
       : []),
+    ...balancers.flatMap(({ node, services = [] }) =>
+      services.length > 0 ? [['declare_virtual_servers', formatNodeName(node), ...services]] : [],
+    ),
     ...secrets.map(({ placeholder, kind, source }) => ['needs_secret', placeholder, kind, source]),
   ];
 }

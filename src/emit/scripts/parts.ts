@@ -99,6 +99,9 @@ const mayFollowDatabase = (plan: Plan): boolean =>
 const hasMounts = (plan: Plan): boolean => getResourceLookupTables(plan).hasMounts;
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
+const hasEditableFiles = ({ balancers = [], files }: Plan): boolean =>
+  balancers.length > 0 || files.some(({ path }) => path.endsWith('/kp2pcm-static-network'));
+
 /**
  * The parts in templates/scripts, in the order in which they are joined into a generated script.
  * The order matters, because the functions of a hook run in the order in which the files have added them.
@@ -173,6 +176,8 @@ const parts: readonly ScriptPart[] = [
   { name: 'run-commands', for: 'steps', in: ['migrate.sh'], when: shouldBatchPcsCommands },
   { name: 'batch-commands', for: 'steps', in: ['migrate.sh'], when: shouldBatchPcsCommands },
   { name: 'plan-files', for: 'steps', in: ['migrate.sh'], when: ({ files }) => !files.every(isAgentFile) },
+  { name: 'edited-files', for: 'shared', in: scriptsThatInspectCluster, when: hasEditableFiles },
+  { name: 'protect-edits', for: 'checks', in: ['migrate.sh'], when: hasEditableFiles },
   { name: 'change', for: 'updates', in: ['migrate.sh'] },
   { name: 'cutover', for: 'steps', in: ['migrate.sh'] },
   { name: 'leave-cluster', for: 'rollback', in: ['rollback.sh'] },

@@ -21,7 +21,7 @@ export const rollbackChanges: ChangesByStep = {
     ['replication-rollback', 'Sets whether Pacemaker manages a promotable clone of your own.', 'crm_resource --set-parameter is-managed'],
     ['replication-rollback', 'Deletes /etc/systemd/system/UNIT.d/kp2pcm-server.conf of a database, which keeps running.'],
     ['replication-drbd', "Turns DRBD's fencing off if it needs Pacemaker.", 'drbdadm --fencing=dont-care'],
-    ['balancers', 'Stops the health checker, and deletes its files.', 'systemctl disable keepalived-checker; systemctl kill keepalived-checker; systemctl stop keepalived-checker; pkill (for ldirectord)'],
+    ['balancers', 'Stops the health checker. If it is Keepalived, deletes its unit and, unless edited, its file.', 'systemctl disable keepalived-checker; systemctl kill keepalived-checker; systemctl stop keepalived-checker; pkill (for ldirectord)'],
     ['balancers', 'Keeps failed real servers at weight 0.', 'ipvsadm --restore; systemd-run'],
     ['give-back-network', 'Returns any routes and interfaces of plan() below, and stops its agents fifo and no-accept.', 'ip route change; ip link set alias'],
     ['placeholders', 'On active nodes, serves each VIP from lo until Keepalived has it. Sets the sysctls arp_ignore and promote_secondaries for that time.', 'ip addr add; ip addr del; ip addr replace; ip route replace; ip route del'],

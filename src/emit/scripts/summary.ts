@@ -199,8 +199,6 @@ function listRisksOfCluster(plan: Plan): Sentence[] {
       `A hanging unit, even on the standby, delays a failover by up to ${delays.action} (${delays.crashLoop} for a restart by systemd, ${delays.monitor} since Pacemaker 3.0.1).`,
     listDroppedVips(plan).length > 0 &&
       'Packets to VIPs with vrrp_strict or no_accept are dropped, as keepalived.conf demands. These VIPs may answer today.',
-    plan.balancers?.[0]?.keeper === 'keepalived' &&
-      'If keepalived-checker stops, the VIPs stay on its node, and all connections fail.',
     plan.cluster.fencing === 'none'
       ? 'Fencing is off, so a hanging node may keep its VIPs after a failover.'
       : 'A node that stops responding is fenced before its VIPs start on another node.',

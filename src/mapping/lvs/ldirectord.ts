@@ -19,7 +19,12 @@ import type { LdirectordMail, LostMailSetting } from '../model/ldirectord-mail.t
 import { orderMoveAfterStartOfClone } from '../ordering.ts';
 import type { Rule } from '../rule.ts';
 import { buildLdirectordFiles, checkScriptPath, type Loss, quorumScriptPath } from './ldirectord-files.ts';
-import { configurePeers, findLvsHealthCheckerSettings, listBalancingPeers } from './virtual-server.ts';
+import {
+  configurePeers,
+  findLvsHealthCheckerSettings,
+  listBalancingPeers,
+  listServiceAddresses,
+} from './virtual-server.ts';
 
 export const ldirectordFilePath = '/etc/ha.d/ldirectord-kp2pcm.cf';
 
@@ -128,6 +133,7 @@ function configureLdirectordOnNode(configuration: NodeConfiguration): Contributi
       {
         node,
         keeper: 'ldirectord',
+        services: listServiceAddresses(configuration),
         origin: describeOriginOfClusterElement(name, 'approximate', why, servers),
       },
     ],

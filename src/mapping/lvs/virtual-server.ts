@@ -14,6 +14,7 @@ import {
   findLinesByKeyword,
   walkDirectiveTree,
 } from '../../keepalived/words/bound-directive.ts';
+import { formatIpAddress } from '../../keepalived/words/ip-address.ts';
 import type { TranslateOptions } from '../../plan/translate-options.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import { checkerFilePath, checkerUnit, checkerUnitPath, checkerUnitText } from '../checker-unit.ts';
@@ -80,6 +81,17 @@ export function listBalancingPeers({ nodes, configurations }: RuleContext['clust
   return nodes.flatMap(({ name: node, file }) => (allBalance && file === undefined ? node : []));
 }
 
+/** Lists the virtual servers that have one address, as ADDRESS:PORT. */
+export function listServiceAddresses({ virtualServers }: NodeConfiguration): string[] {
+  const services = virtualServers.flatMap(({ service }) => {
+    if (service.kind !== 'address') return [];
+    const { family, value } = service.address;
+    const address = formatIpAddress(family, value);
+    return `${family === 'ipv6' ? `[${address}]` : address}:${service.port}`;
+  });
+  return [...new Set(services)];
+}
+
 /** Gives each peer the health checker of the first given node. Only the router_id, which names that node, is left out. */
 export function configurePeers(
   cluster: RuleContext['cluster'],
@@ -127,6 +139,7 @@ function generateLvsHealthCheckerConfig(configuration: NodeConfiguration): Contr
       {
         node,
         keeper: 'keepalived',
+        services: listServiceAddresses(configuration),
         origin: describeOriginOfClusterElement(name, 'equivalent', why, servers),
       },
     ],

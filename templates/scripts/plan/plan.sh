@@ -25,6 +25,7 @@ mark_vip_for_move_to_base_interface() { leaving[$1]=$2; }                     # 
 warn_before_drill() { plan[drill_warnings]+=$1$'\n'; }                        # SENTENCE
 needs_secret() { secrets+=("$@"); }                                           # PLACEHOLDER file|environment PATH|NAME
 add_load_balancers_to_plan() { plan[balanced_by]=$1 plan[balancers]=${*:2}; } # keepalived|ldirectord NODE...
+declare_virtual_servers() { plan["balances $1"]=${*:2}; }                     # NODE ADDRESS:PORT...
 
 # Records a health check, such as a track script, in the array `plan`. RESOURCE runs the check. When the result on a
 # node is BAD-VALUE, no resource group in the GROUP arguments may run on that node.

@@ -2,20 +2,44 @@
 
 # The systemd unit that runs Keepalived without VRRP, only to check the LVS real servers. It is unused with ldirectord.
 CHECKER_UNIT=keepalived-checker.service
+LDIRECTORD_PID_FILE=/run/ldirectord.ldirectord-kp2pcm.cf.pid
 
-# Start the LVS health checker only after the cutover: its systemd unit conflicts with keepalived.service and stops it.
-add_hook when_managed start_real_server_checkers
+# The unit conflicts with keepalived.service, so it starts only when that is dead. It must run before Pacemaker runs the
+# check that tests it, which would stop the VIPs.
+add_hook after_stop start_real_server_checkers
+add_hook before_update start_real_server_checkers
 
 start_real_server_checkers() {
-  local node
   if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
-  for node in ${plan[balancers]}; do run on_node "$node" node_start_real_server_checker "$CHECKER_UNIT"; done
+  run on_nodes "${plan[balancers]}" node_start_real_server_checker "$CHECKER_UNIT"
 }
 
 node_start_real_server_checker() { # CHECKER-UNIT
-  systemctl daemon-reload
   systemctl enable "$1"
+  if systemctl is-active --quiet "$1"; then return 0; fi
+  systemctl reset-failed "$1" 2>/dev/null || true
   node_start_lvs_without_failed_servers systemctl start "$1"
+}
+
+# A reload keeps the connections and the persistence of the real servers that stay.
+add_hook after_prepare_step reload_real_server_checkers
+
+reload_real_server_checkers() {
+  if [[ $changing == no ]]; then return 0; fi
+  run on_nodes "${plan[balancers]}" node_reload_real_server_checker "$CHECKER_UNIT" "$LDIRECTORD_PID_FILE"
+}
+
+node_reload_real_server_checker() { # CHECKER-UNIT PID-FILE-OF-LDIRECTORD
+  if systemctl is-active --quiet "$1"; then systemctl reload "$1" || return; fi
+  if [[ -s $2 ]]; then pkill -HUP --pidfile "$2" --full ldirectord || true; fi
+}
+
+# A clean stop of the earlier checker would remove the IPVS services that ldirectord has taken over.
+add_hook after_update remove_checkers_that_ldirectord_replaces
+
+remove_checkers_that_ldirectord_replaces() {
+  if [[ ${plan[balanced_by]} != ldirectord ]]; then return 0; fi
+  run on_nodes "${plan[balancers]}" node_remove_real_server_checker "$CHECKER_UNIT" "/etc/systemd/system/$CHECKER_UNIT"
 }
 
 # Starts Keepalived while keeping clients away from failed LVS real servers. A starting Keepalived adds failed servers
@@ -58,6 +82,27 @@ node_restore_real_server_weights() { # LINES-OF-IPVSADM
   done <<<"$1"
 }
 
+add_hook place_checks verify_virtual_servers_of_active_nodes
+
+verify_virtual_servers_of_active_nodes() {
+  local node missing services
+  for node in ${plan[balancers]}; do
+    if [[ " ${holders[*]} " != *" $node "* ]] || ! is_reachable "$node"; then continue; fi
+    read -ra services <<<"${plan["balances $node"]:-}"
+    missing=$(on_node "$node" node_list_missing_virtual_servers "${services[@]}")
+    run_check_and_print_ok_or_failure "$node has its virtual servers" \
+      "$node has VIPs, but its kernel lacks $missing. Run there: pcs node standby, and restart its health checker" \
+      test -z "$missing"
+  done
+}
+
+node_list_missing_virtual_servers() { # ADDRESS:PORT...
+  local table service missing=
+  table=$(ipvsadm --save -n | awk '$1 == "-A" { print $3 }') || true
+  for service in "$@"; do grep -qxF "$service" <<<"$table" || missing+=" $service"; done
+  if [[ -z $table ]]; then echo 'all virtual servers'; else echo "${missing:+the virtual servers$missing}"; fi
+}
+
 # Checks that keepalived-checker.service runs. Without it, a failed real server would keep getting connections.
 add_hook more_checks verify_real_server_checkers_run
 
@@ -70,7 +115,7 @@ verify_real_server_checkers_run() {
     case $state in
       'ActiveState=active UnitFileState=enabled ') report_passed_check "Keepalived checks the real servers on $node" ;;
       'ActiveState=active '*) report_failed_check "$CHECKER_UNIT would not start at the next boot of $node" ;;
-      *) report_failed_check "$CHECKER_UNIT does not run on $node, so the real servers are not checked there" ;;
+      *) report_failed_check "$CHECKER_UNIT does not run on $node, so that node cannot balance. Run there: systemctl restart $CHECKER_UNIT" ;;
     esac
   done
 }
@@ -78,22 +123,28 @@ verify_real_server_checkers_run() {
 add_hook before_return stop_real_server_checks
 
 stop_real_server_checks() {
-  local node
+  local node file=/etc/keepalived/keepalived-checker.conf
   for node in ${plan[balancers]}; do
     if ! is_reachable "$node"; then continue; fi
-    if [[ ${plan[balanced_by]} == keepalived ]]; then
-      run on_node "$node" node_remove_real_server_checker "$CHECKER_UNIT" "/etc/systemd/system/$CHECKER_UNIT" \
-        /etc/keepalived/keepalived-checker.conf
+    if [[ ${plan[balanced_by]} == ldirectord ]]; then
+      run on_node "$node" node_kill_ldirectord "$LDIRECTORD_PID_FILE"
+    elif [[ $dry_run == no ]] && is_file_edited "$node" "$file"; then
+      warn "$file on $node has been edited, and is kept. Keepalived does not read it. Copy the changes into" \
+        "keepalived.conf. A real server that only this file has stays in the kernel unchecked: ipvsadm --delete-server"
+      run on_node "$node" node_remove_real_server_checker "$CHECKER_UNIT" "/etc/systemd/system/$CHECKER_UNIT"
     else
-      run on_node "$node" node_kill_ldirectord /run/ldirectord.ldirectord-kp2pcm.cf.pid
+      run on_node "$node" node_remove_real_server_checker "$CHECKER_UNIT" "/etc/systemd/system/$CHECKER_UNIT" "$file"
     fi
   done
 }
 
-# Removes keepalived-checker.service during a rollback, without clearing the IPVS table.
-node_remove_real_server_checker() { # CHECKER-UNIT FILE...
+# Removes keepalived-checker.service without clearing the IPVS table.
+node_remove_real_server_checker() { # CHECKER-UNIT UNIT-FILE [FILE]
   systemctl disable "$1" 2>/dev/null || true
   if systemctl is-active --quiet "$1"; then
+    # Without its file, the unit is not restarted.
+    rm -f "$2"
+    systemctl daemon-reload
     # Freeze all Keepalived processes before killing them. A child that sees its parent die would clear the IPVS table.
     systemctl kill --signal=SIGSTOP "$1"
     systemctl kill --signal=SIGKILL "$1"

@@ -52,9 +52,11 @@ try_checks_that_update_adds() {
   done
 }
 
-# Leaves the output of node_run_check_script in node_output. Fails if enable_script_security forbids the run.
+# Leaves the output of node_run_check_script in node_output. Fails if enable_script_security forbids the run, and for
+# the test of LVS's health checker, which migrate.sh has yet to start.
 try_check_script() { # RESOURCE NODE
   local name words=()
+  if [[ ${parameter_of["$1 command"]:-} == *' keepalived-checker.service keepalived.service' ]]; then return 1; fi
   for name in command user group timeout fall umask use_symlink_paths script_security; do
     words+=("${parameter_of["$1 $name@$2"]:-${parameter_of["$1 $name"]:-}}")
   done

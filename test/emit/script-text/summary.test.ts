@@ -99,7 +99,6 @@ it('the row Risks names each risk to data, even an accepted one', () => {
 });
 
 it.each([
-  ['keepalived', /Risks If keepalived-checker stops, the VIPs stay on its node/],
   ['keepalived', /Adds .* Keepalived keeps running without VRRP, as the unit keepalived-checker/],
   ['ldirectord', /Adds Pacemaker, Corosync, pcsd, ldirectord, (?!.*keeps running)/],
 ] as const)('the first lines of a load balancer name its health checker %s', (lvs, text) => {

@@ -37,15 +37,15 @@ describe('in a cluster with virtual servers,', () => {
     const { output } = world.runScript('migrate.sh', ['--dry-run']);
     const lines = output.split('\n').filter((line) => line.startsWith('+'));
     const starts = lines.filter((line) => line.includes('node_start_real_server_checker'));
-    expect(starts).toEqual([
-      `+ on_node dir1 node_start_real_server_checker ${checker}`,
-      `+ on_node dir2 node_start_real_server_checker ${checker}`,
-    ]);
+    expect(starts).toEqual([`+ on_nodes 'dir1 dir2' node_start_real_server_checker ${checker}`]);
     const lastStop = lines.findLastIndex((line) =>
       /disable --now keepalived\.service|then SIGKILL|node_stop_but/.test(line),
     );
     expect(lastStop).toBeGreaterThan(0);
     expect(lines.indexOf(starts[0] ?? '')).toBeGreaterThan(lastStop);
+    expect(lines.indexOf(starts[0] ?? '')).toBeLessThan(
+      lines.findIndex((line) => line.includes('maintenance-mode --update false')),
+    );
   });
 
   it('migrate.sh installs keepalived-checker.conf and its systemd unit only on the LVS directors', () => {
@@ -134,7 +134,7 @@ describe.each([
     const world = simulatePair();
     const { status, output } = world.runScript('migrate.sh', ['--dry-run', ...peer]);
     expect(status, output).toBe(0);
-    expect(output).toMatch(new RegExp(`node2 ${start}|${start} on node2`));
+    expect(output).toMatch(new RegExp(`node2'? ${start}|${start} on node2`));
     expect(world.runScript('rollback.sh', ['--dry-run', ...peer]).output).toContain(`node2 ${stop}`);
     expect(plan.constraints.filter(({ resource }) => resource === 'ldirectord-clone')).toEqual([]);
   });

@@ -183,7 +183,7 @@ export function listCostsOfOperation(plan: Plan): Point[] {
     ...pointIf(
       plan.balancers?.[0]?.keeper === 'keepalived',
       'Keepalived stays',
-      'Keepalived keeps running too, as the health checker of the virtual servers. If it dies, the VIPs no longer move.',
+      'Keepalived keeps running too, as the health checker of the virtual servers.',
     ),
   ];
 }

@@ -1,0 +1,122 @@
+import { readFileSync } from 'node:fs';
+import { afterEach, describe, expect, it } from 'vitest';
+import { planNodes } from '../../memory-tree.ts';
+import { StubWorld } from '../worlds/stub-world.ts';
+
+const text = readFileSync(new URL('../../../fixtures/lvs/director-pair/dir1.conf', import.meta.url), 'utf8');
+const { plan } = planNodes({ dir1: text, dir2: text.replace('priority 150', 'priority 100') });
+const checker = 'keepalived-checker.service';
+const worlds = [];
+
+afterEach(() => {
+  for (const world of worlds.splice(0)) world.remove();
+});
+
+function simulateDirectors() {
+  const world = new StubWorld(plan);
+  worlds.push(world);
+  return world;
+}
+
+const reachAll = 'this_node=dir1 reachable_nodes=("${nodes[@]}")';
+
+it.each([
+  ['yes', ['dir1', 'dir2']],
+  ['no', []],
+])('with changing=%s, the prepare step reloads the health checker on %j', (changing, nodes) => {
+  const world = simulateDirectors();
+  world.callScriptFunctions('migrate.sh', `${reachAll} changing=${changing}\nreload_real_server_checkers`);
+  const reloads = world.listCalls('systemctl').filter(({ words }) => words.join(' ') === `reload ${checker}`);
+  expect(reloads.map(({ node }) => node).sort()).toEqual(nodes);
+});
+
+it('preflight does not take the test of the health checker for a check that needs Keepalived', () => {
+  const world = simulateDirectors();
+  for (const node of ['dir1', 'dir2']) world.writeFile(`etc/${node}/keepalived.conf`, text);
+  expect(world.runScript('migrate.sh', ['--step', 'preflight']).output).not.toContain(
+    'check-keepalived-checker',
+  );
+});
+
+it.each([
+  ['-A -t 192.0.2.90:80 -s rr', /^ok +dir1 has its virtual servers$/m],
+  [
+    '-A -t 192.0.2.90:8080 -s rr',
+    /^NOT OK +dir1 has VIPs, but its kernel lacks the virtual servers 192.0.2.90:80\./m,
+  ],
+  ['', /^NOT OK +dir1 has VIPs, but its kernel lacks all virtual servers\./m],
+])('check.sh judges the IPVS table %j of the active node', (table, finding) => {
+  const { output } = simulateDirectors().callScriptFunctions(
+    'check.sh',
+    `${reachAll} holders=([vip]=dir1)
+    ipvsadm() { echo '${table}'; }; export -f ipvsadm
+    verify_virtual_servers_of_active_nodes`,
+  );
+  expect(output).toMatch(finding);
+  expect(output).not.toContain('dir2');
+});
+
+describe('before it replaces keepalived-checker.conf, migrate.sh', () => {
+  const [earlier, edited, next] = ['first\nsecond', 'first\npassword Example-Pass', 'first\nthird'];
+
+  function replaceFile(onNode, setUp = '') {
+    const world = simulateDirectors();
+    world.writeFile('keepalived-checker.conf', `${onNode}\n`);
+    world.writeFile('earlier.sh', `install_file x <<'KP2PCM_END_OF_FILE'\n${earlier}\nKP2PCM_END_OF_FILE\n`);
+    return world.callScriptFunctions(
+      'migrate.sh',
+      `${reachAll} file=$STUB_WORLD/keepalived-checker.conf
+      install -D "$STUB_WORLD/earlier.sh" "$WORK_DIR/scripts/migrate.sh"
+      install_plan_files() { install_file "$file" 600 dir1 <<<'${next}'; }
+      ${setUp}
+      option[step]=prepare; stop_at_edited_files`,
+    );
+  }
+
+  it('stops at an edit, and shows the difference without a password', () => {
+    const { status, output } = replaceFile(edited);
+    expect(output).toMatch(/on dir1 has been edited.*\n +-password \(hidden\)\n +\+third\n/s);
+    expect(output).not.toContain('Example-Pass');
+    expect(status).toBe(1);
+  });
+
+  it('stops if only the end of the file has been deleted', () => {
+    expect(replaceFile('first').status).toBe(1);
+  });
+
+  it.each([
+    ['the stored script has installed it', earlier, ''],
+    ['the node has recorded its checksum', edited, 'sha256sum "$file" >"$WORK_DIR/installed-files"'],
+    ['the edit equals the new file', next, ''],
+    ['the user accepts the loss', edited, 'option[accept-differences]=yes'],
+  ])('continues if %s', (_, onNode, setUp) => {
+    const { status, output } = replaceFile(onNode, setUp);
+    expect(status, output).toBe(0);
+  });
+});
+
+it.each([
+  ['true', false],
+  ['false', true],
+])('if is_file_edited is %s, the rollback deletes keepalived-checker.conf: %s', (isEdited, isDeleted) => {
+  const { output } = simulateDirectors().callScriptFunctions(
+    'rollback.sh',
+    `${reachAll}; is_file_edited() { ${isEdited}; }; run() { echo "+ $*"; }; stop_real_server_checks`,
+  );
+  expect(/node_remove_real_server_checker .*keepalived-checker\.conf/.test(output)).toBe(isDeleted);
+  expect(output.includes('has been edited, and is kept')).toBe(!isDeleted);
+});
+
+it.each([
+  ['', ['dir1', 'dir2']],
+  ['dir1', ['dir2']],
+  ['dir1 dir2', []],
+])('an update with the load balancers %j removes the health checker of %j', (balancers, nodes) => {
+  const { output } = simulateDirectors().callScriptFunctions(
+    'migrate.sh',
+    `plan[balancers]='${balancers}'; on_node() { :; }; run() { echo "+ $*"; }; remove_checkers_of_earlier_plan`,
+  );
+  expect([...output.matchAll(/on_node (\S+) systemctl disable --now/g)].map(([, node]) => node)).toEqual(
+    nodes,
+  );
+});
