@@ -101,8 +101,9 @@ export function listNodeAttributesSetByChecks(
     // The test of a unit can fail even if the script that it replaces would always succeed.
     const cannotFail =
       object && resource.origin.rule !== 'track-unit' && doesCheckAlwaysSucceed(object, objects);
-    // Simulate these resources as always successful: the preemption delay, and a track script that cannot fail.
-    if (agent === 'ocf:kp2pcm:preempt-delay' || cannotFail)
+    // Simulate these resources as always successful: the preemption delay, the test of LVS's health checker, and a
+    // track script that cannot fail.
+    if (agent === 'ocf:kp2pcm:preempt-delay' || resource.origin.rule === 'checker-check' || cannotFail)
       return { attribute, nodes, noticedWithinMs, writes: () => encode(1, attributes) };
     if (!object) return [];
     const result: WatchedAttribute = {

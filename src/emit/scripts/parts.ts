@@ -371,7 +371,7 @@ const parts: readonly ScriptPart[] = [
     name: 'earlier-check-agent',
     for: 'updates',
     in: ['migrate.sh'],
-    when: createAgentUsagePredicate(/^ocf:kp2pcm:track-script$/),
+    when: (plan) => hasUserScripts(plan) && createAgentUsagePredicate(/^ocf:kp2pcm:track-script$/)(plan),
   },
   {
     name: 'adopt-states',

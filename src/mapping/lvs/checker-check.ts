@@ -6,19 +6,8 @@ import {
   describeOriginOfClusterElement,
   retriedAfterFailure,
 } from '../contribution.ts';
-import type { Rule, RuleContext } from '../rule.ts';
-import { listBalancingPeers } from './virtual-server.ts';
-
-/** Lists the nodes on which Keepalived stays as the health checker. */
-export const listNodesWithChecker = ({ cluster, options }: RuleContext): string[] =>
-  options.lvs === 'ldirectord'
-    ? []
-    : [
-        ...cluster.configurations.flatMap(({ node, virtualServers }) =>
-          virtualServers.length > 0 ? node : [],
-        ),
-        ...listBalancingPeers(cluster),
-      ];
+import { checkerCheckRuleName, listNodesWithChecker } from '../model/load-balancers.ts';
+import type { Rule } from '../rule.ts';
 
 /**
  * The command succeeds if either unit is active, so it also succeeds before the cutover. With `fall`, a restart of the
@@ -34,11 +23,10 @@ const parameters = {
 
 /** A Keepalived that stopped gave up all its VIPs, so the check concerns every group. */
 export const checkerCheck: Rule = {
-  name: 'checker-check',
+  name: checkerCheckRuleName,
   sentence: 'the VIPs leave a load balancer whose health checker does not run',
-  translateToPacemaker(context) {
-    const { cluster, groups, ids } = context;
-    const nodes = listNodesWithChecker(context);
+  translateToPacemaker({ cluster, options, groups, ids }) {
+    const nodes = listNodesWithChecker(cluster, options);
     if (nodes.length === 0) return {};
     const servers = cluster.configurations.flatMap(({ virtualServers }) => virtualServers.slice(0, 1));
     const explain = (why: string) =>

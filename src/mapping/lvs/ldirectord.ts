@@ -16,15 +16,11 @@ import {
 } from '../contribution.ts';
 import { pacemakerFindings } from '../findings.ts';
 import type { LdirectordMail, LostMailSetting } from '../model/ldirectord-mail.ts';
+import { listBalancingPeers } from '../model/load-balancers.ts';
 import { orderMoveAfterStartOfClone } from '../ordering.ts';
 import type { Rule } from '../rule.ts';
 import { buildLdirectordFiles, checkScriptPath, type Loss, quorumScriptPath } from './ldirectord-files.ts';
-import {
-  configurePeers,
-  findLvsHealthCheckerSettings,
-  listBalancingPeers,
-  listServiceAddresses,
-} from './virtual-server.ts';
+import { configurePeers, findLvsHealthCheckerSettings, listServiceAddresses } from './virtual-server.ts';
 
 export const ldirectordFilePath = '/etc/ha.d/ldirectord-kp2pcm.cf';
 

@@ -30,6 +30,7 @@ import {
 } from '../contribution.ts';
 import { getDefaultTranslationOfKeyword, isLvsHealthCheckerSetting } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
+import { listBalancingPeers } from '../model/load-balancers.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { reportVirtualServersWithoutVip } from './unused-servers.ts';
 
@@ -71,15 +72,6 @@ export const virtualServer: Rule = {
     ];
   },
 };
-
-/**
- * Returns the nodes whose files were not given, if all given nodes balance load. The plan assumes that such a peer has
- * the virtual servers of the first given node, and preflight compares them (`compare_virtual_servers_of_peers`).
- */
-export function listBalancingPeers({ nodes, configurations }: RuleContext['cluster']): string[] {
-  const allBalance = configurations.every(({ virtualServers }) => virtualServers.length > 0);
-  return nodes.flatMap(({ name: node, file }) => (allBalance && file === undefined ? node : []));
-}
 
 /** Lists the virtual servers that have one address, as ADDRESS:PORT. */
 export function listServiceAddresses({ virtualServers }: NodeConfiguration): string[] {

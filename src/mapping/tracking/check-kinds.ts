@@ -20,7 +20,7 @@ import {
 } from '../contribution.ts';
 import { getMigrationAdviceForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
-import { checkerCheck, listNodesWithChecker } from '../lvs/checker-check.ts';
+import { checkerCheckRuleName, listNodesWithChecker } from '../model/load-balancers.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { computeBaseScores } from '../model/scores.ts';
 import {
@@ -457,13 +457,12 @@ export const waitForFirstCheckResults: Rule<PlacementContext> = {
   name: firstReportRuleName,
   sentence:
     'until all its checks have reported, a node that has just started does not take a resource group from another node',
-  translateToPacemaker(context) {
-    const { checks, services, constraints, groups } = context;
+  translateToPacemaker({ cluster, options, checks, services, constraints, groups }) {
     const agents = [
       ...[...Object.values(checks), services.unitTests].flat().flatMap(({ variants }) => variants),
       ...constraints.flatMap((rule) =>
-        rule.kind === 'rule' && rule.origin.rule === checkerCheck.name
-          ? { attribute: rule.attribute, nodes: listNodesWithChecker(context) }
+        rule.kind === 'rule' && rule.origin.rule === checkerCheckRuleName
+          ? { attribute: rule.attribute, nodes: listNodesWithChecker(cluster, options) }
           : [],
       ),
     ];

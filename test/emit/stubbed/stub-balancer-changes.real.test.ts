@@ -3,7 +3,11 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { planNodes } from '../../memory-tree.ts';
 import { StubWorld } from '../worlds/stub-world.ts';
 
-const text = readFileSync(new URL('../../../fixtures/lvs/director-pair/dir1.conf', import.meta.url), 'utf8');
+// With a script of the user, preflight also tries the commands of the checks.
+const text = readFileSync(
+  new URL('../../../fixtures/lvs/director-pair/dir1.conf', import.meta.url),
+  'utf8',
+).replace('priority 150', 'priority 150\nnotify_master /bin/true');
 const { plan } = planNodes({ dir1: text, dir2: text.replace('priority 150', 'priority 100') });
 const checker = 'keepalived-checker.service';
 const worlds = [];
