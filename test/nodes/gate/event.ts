@@ -25,6 +25,8 @@ export interface GateEvent {
   readonly roleWithoutQuorum?: string;
   /** What the first fault of check.sh must say on that node before the repair. */
   readonly finding?: RegExp;
+  /** Lists further faults of a pair before the repair. Keepalived must have none either. */
+  readonly listFaults?: (pair: Pair, node: string) => Promise<string[]>;
   /** A command that prints further faults on that node after the recovery. */
   readonly inspection?: string;
   /** By default, an event hits each target in each form. */

@@ -10,6 +10,7 @@ import {
   takeNodeOut,
 } from './event.ts';
 import { web } from './forms.ts';
+import { keywordEvents } from './keyword-events.ts';
 import { longTermEvents } from './long-term-events.ts';
 import { maintenanceEvents } from './maintenance-events.ts';
 import { newAddressEvents } from './new-address-events.ts';
@@ -112,6 +113,7 @@ export const events: Readonly<Record<string, GateEvent>> = {
     only: { target: 'active', forms: ['default', 'managed'] },
   },
   ...serviceEvents,
+  ...keywordEvents,
   ...maintenanceEvents,
   ...newAddressEvents,
   ...longTermEvents,

@@ -29,6 +29,8 @@ export interface Form {
    * belongs to the first instance.
    */
   readonly services: readonly { readonly unit: string; readonly vip: string; readonly port: number }[];
+  /** The VIP of a last instance, which drops all packets. */
+  readonly strictVip?: string;
   /** The text of the check script, and the lines of its vrrp_script. */
   readonly check?: string;
   readonly checkSettings?: readonly string[];
@@ -61,6 +63,21 @@ export const roleFile = '/run/roles';
 
 /** With this file, the unit pool takes 20 s to stop. It then deletes the file, if a VIP has answered meanwhile. */
 export const slowStopFile = '/run/slow-stop';
+
+/** The VIPs of the form `keywords`, in the order of its instances. */
+export const vipByKeyword = {
+  promote_secondaries: web.vip,
+  track_process: '192.0.2.51',
+  track_file: '192.0.2.52',
+  preempt_delay: '192.0.2.53',
+  virtual_rules: '192.0.2.54',
+  use_vmac: '192.0.2.55',
+};
+export const strictVip = '192.0.2.56';
+export const maintenanceFile = '/etc/keepalived/maintenance';
+const preemptDelayS = 15;
+const turnOffPromotion =
+  'sysctl -q net.ipv4.conf.all.promote_secondaries=0 net.ipv4.conf.eth0.promote_secondaries=0';
 
 /** Returns a unit that serves the name of its node. It exits at once while /run/UNIT.broken exists. */
 const writeServerUnit = (port: number, ...settings: readonly string[]): string => `[Service]
@@ -178,6 +195,35 @@ export const forms: Readonly<Record<string, Form>> = {
     checkSettings: ['interval 2', 'fall 2', 'weight 60'],
     listInstanceLines: () => [[...trackScript, ...notifyScripts]],
   },
+  // Each keyword has its own instance. Keepalived sees no process in a namespace, so only a weight lets it start.
+  keywords: {
+    options: ['--vmac', 'macvlan'],
+    services: Object.values(vipByKeyword).map((vip) => ({ ...web, vip })),
+    strictVip,
+    check: request,
+    checkSettings: ['interval 2', 'fall 2'],
+    globalLines: [
+      ...buildConfigBlock('global_defs', 'vrrp_strict'),
+      ...buildConfigBlock('vrrp_track_process worker', 'process haproxy', 'delay 2'),
+      ...buildConfigBlock('track_file maintenance', `file ${maintenanceFile}`, 'weight 0'),
+    ],
+    listInstanceLines: () => [
+      ...[
+        [...notifyScripts, 'promote_secondaries'],
+        buildConfigBlock('track_process', 'worker weight 60'),
+        buildConfigBlock('track_file', 'maintenance'),
+        [`preempt_delay ${preemptDelayS}`],
+        buildConfigBlock('virtual_rules', `from ${vipByKeyword.virtual_rules} table 100 priority 500`),
+        ['use_vmac'],
+      ].map((lines) => ['strict_mode off', ...trackScript, ...lines]),
+      trackScript,
+    ],
+    unitFiles: {
+      'nginx.service.d/worker.conf': '[Unit]\nWants=haproxy.service\n',
+      // systemd would turn this on for all interfaces, which would hide the keyword.
+      'systemd-sysctl.service.d/off.conf': `[Service]\nExecStartPost=/bin/sh -c '${turnOffPromotion}'\n`,
+    },
+  },
   // The example of docs/guide/nfs.md, with nfs-ganesha in place of the kernel's server.
   nfs: {
     nodes: ['lb1', 'lb2', 'lb3'],
@@ -203,7 +249,7 @@ export const forms: Readonly<Record<string, Form>> = {
 
 export function listKeepalivedFiles(form: Form, node: string): Record<string, string> {
   const { disk } = form;
-  const vips = form.services.map(({ vip }) => vip);
+  const vips = [...form.services.map(({ vip }) => vip), ...(form.strictVip ? [form.strictVip] : [])];
   const linesOfFirstInstance = [
     ...vips.filter(isIPv6).flatMap((vip) => buildConfigBlock('virtual_ipaddress_excluded', `${vip}/64`)),
     ...(form.route ? buildConfigBlock('virtual_routes', `${form.route} via 192.0.2.100 dev eth0`) : []),

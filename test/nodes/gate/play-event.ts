@@ -98,6 +98,9 @@ async function judgeDuringCause(event: GateEvent, witness: Side, tested: Side): 
   faults.push(
     ...judgeServer({ ...state, vips: state.vips.filter(({ vip }) => vip === event.movedVip) }, tested.server),
   );
+  for (const { pair, hit } of [witness, tested])
+    for (const fault of (await event.listFaults?.(pair, hit[0] ?? '')) ?? [])
+      faults.push(pair.isMigrated ? fault : `with Keepalived, ${fault}`);
   // When Keepalived stops, it can kill its own STOP script before that has written the role.
   const roles = witness.hit.map((one) => (expected.nodesOut.includes(one) ? 'STOP' : expected.roles[one]));
   const otherRole = tested.pair.cluster.nodes.length > 2 && event.roleWithoutQuorum;
