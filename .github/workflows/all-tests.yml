@@ -14,9 +14,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # A job may take six hours, and the group live takes longer than that.
+        # A job may take six hours, and the groups gate and live take longer than that.
         parts:
-          - gate
+          - gate --shard 1/2
+          - gate --shard 2/2
           - inputs
           - mistakes
           - sabotage

@@ -1,7 +1,8 @@
-// The clusters of the gate. One has an NFS server. The others have Debian's nginx, a check script and notify scripts.
+// The clusters of the gate. Except for `nfs` and `lvs`, they have Debian's nginx, a check script and notify scripts.
 import { isIPv4, isIPv6 } from 'node:net';
 import type { NamedUnit } from '../../../src/keepalived/node-facts.ts';
 import { buildConfigBlock, type Instance, renderKeepalivedConf } from '../harness/keepalived-nodes.ts';
+import { firstWeights, furtherVips, listBalancerLines, nat } from './lvs/virtual-servers.ts';
 import { getSecondAddress } from './second-network.ts';
 
 export const listNodes = ({ nodes = ['lb1', 'lb2'] }: Form): readonly string[] => nodes;
@@ -36,6 +37,8 @@ export interface Form {
   readonly checkSettings?: readonly string[];
   /** A disk that all nodes share. Such a form has the events and the judge of the directory nfs. */
   readonly disk?: typeof sharedDisk;
+  /** True if the nodes are LVS directors. Such a form has the events and the judge of the directory lvs. */
+  readonly balances?: true;
   readonly globalLines?: readonly string[];
   readonly listInstanceLines: (node: string) => readonly (readonly string[])[];
   /** These files exist only on the nodes. kp2pcm does not get them. */
@@ -223,6 +226,14 @@ export const forms: Readonly<Record<string, Form>> = {
       // systemd would turn this on for all interfaces, which would hide the keyword.
       'systemd-sysctl.service.d/off.conf': `[Service]\nExecStartPost=/bin/sh -c '${turnOffPromotion}'\n`,
     },
+  },
+  lvs: {
+    options: [],
+    balances: true,
+    hasSecondNetwork: true,
+    services: [{ unit: 'keepalived-checker', vip: nat, port: 80 }],
+    globalLines: listBalancerLines(firstWeights),
+    listInstanceLines: () => [furtherVips],
   },
   // The example of docs/guide/nfs.md, with nfs-ganesha in place of the kernel's server.
   nfs: {

@@ -82,7 +82,9 @@ export const keywordEvents: Readonly<Record<string, GateEvent>> = {
       const holders = await cluster.findNodesWithAddress(strictVip);
       const { status } = await cluster.tryRun('client', `timeout 1 bash -c ': >/dev/tcp/${strictVip}/80'`);
       return [
-        ...(holders.join() === getPeer(node) ? [] : [`${strictVip} is on ${holders.join(' and ') || 'no node'}`]),
+        ...(holders.join() === getPeer(node)
+          ? []
+          : [`${strictVip} is on ${holders.join(' and ') || 'no node'}`]),
         ...(status === 0 ? [`${strictVip} accepts connections`] : []),
       ];
     },

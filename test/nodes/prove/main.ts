@@ -9,7 +9,6 @@ import { agentProfiles } from '../../../src/plan/plan.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
 import { describeMissingRequirement } from '../harness/require-cluster.ts';
 import { isUserModeLinux } from '../harness/test-programs.ts';
-import { measureLoadBalancer } from './balancer.ts';
 import type { EventRow, MeasurementOptions, RowReporter } from './event-row.ts';
 import { measureDefaultPacemakerFailover } from './failover.ts';
 import { compareIdleCpuUsage } from './idle.ts';
@@ -54,7 +53,7 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
     (cluster, report, amount) => measureWatchdogFencing(cluster, shape, report, amount),
   ]),
   upgrade: [[3, measureRollingUpgrade]],
-  ...(isUserModeLinux && { balancer: [[2, measureLoadBalancer]], networks: [[2, measureNetworkTypes]] }),
+  ...(isUserModeLinux && { networks: [[2, measureNetworkTypes]] }),
 };
 
 /**

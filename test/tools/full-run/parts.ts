@@ -64,7 +64,7 @@ function listTestsWithMoreInputs(files: ReturnType<typeof readProjectFiles>): st
 
 function listPartsOfGate(seed: number): Part[] {
   return Object.entries(forms).flatMap(([name, form]) => {
-    const round = tool(`gate ${name} --seed ${seed}`);
+    const round = tool(`${form.balances ? 'in-kernel ' : ''}gate ${name} --seed ${seed}`);
     const steps = ['update', ...drawSteps(name, seed)].join(' ');
     const afterUpdate = [
       'test/tools/with-release.sh',
@@ -85,6 +85,13 @@ function listPartsOfGate(seed: number): Part[] {
         [`${name}-from-0.8.0`]: updateFrom(lastReleaseWithVisibleCommands),
         [`${name}-from-0.9.0`]: updateFrom(lastReleaseWithHiddenDropIn),
         [`${name}-from-0.9.1`]: updateFrom(lastReleaseWithoutRecovery),
+      }),
+      ...(form.balances && {
+        [`${name}-from-0.9.1`]: [
+          'test/tools/with-release.sh',
+          lastReleaseWithoutRecovery,
+          ...tool(`in-kernel gate ${name} update stopped-checker rollback`),
+        ],
       }),
     };
     return Object.entries(commands).map(([part, command]) => ({
@@ -189,8 +196,11 @@ export function listParts(seed: number): Part[] {
     ['kernel/drbd', tool('prove:data drbd --events break,reboot-primary')],
     ['kernel/nfs', tool('prove:nfs --nodes 2 --skip-drill --files 5000 --files-v3 500')],
     ['kernel/machines', tool('prove:machines')],
-    ['kernel/balancer', tool('in-kernel test:cluster live/kernel -t balancer')],
-    ['kernel/networks', tool('in-kernel test:cluster live/kernel -t VLAN')],
+    [
+      'kernel/ldirectord',
+      tool('in-kernel gate lvs ldirectord standby cable failed-servers change-servers rollback'),
+    ],
+    ['kernel/networks', tool('in-kernel test:cluster live/kernel')],
     ['kernel/vrf', tool('in-kernel test:real agents/vrf')],
   ];
   return [...listPartsOfGate(seed), ...commands.map(([name, command]) => ({ name, command }))];
