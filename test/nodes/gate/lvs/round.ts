@@ -1,5 +1,6 @@
 // One round of the gate with LVS. Keepalived gets the events first, on the same nodes, as the kernel has only one CPU.
 import type { CommandResult } from '../../../../src/cli/nodes/run-command.ts';
+import { readTimeOfRowS } from '../../data/announced-times.ts';
 import { copyOutputToNode } from '../../harness/bundle.ts';
 import { measureConnectionsDuring } from '../../harness/connections.ts';
 import { waitForVipOnNode } from '../../harness/keepalived-nodes.ts';
@@ -103,8 +104,9 @@ class LvsRound {
     const ofKeepalived = this.#lossesOfKeepalived.get(title);
     if (!this.#directors.isMigrated || !ofKeepalived) return undefined;
     const detectionS = event.endsChecker ? Number(/its node after about (\d+) s/.exec(this.#report)?.[1]) : 0;
+    const announcedS = (readTimeOfRowS(this.#report, event.row) ?? 0) + detectionS;
     return {
-      failed: ofKeepalived.failed + (0.5 + detectionS) * connectionsPerS,
+      failed: Math.ceil(Math.max(ofKeepalived.failed + 0.5 * connectionsPerS, announcedS * connectionsPerS)),
       broken: event.endsChecker ? Infinity : ofKeepalived.broken,
     };
   }
