@@ -78,7 +78,7 @@ export const vipByKeyword = {
 };
 export const strictVip = '192.0.2.56';
 export const maintenanceFile = '/etc/keepalived/maintenance';
-const preemptDelayS = 15;
+const preemptDelayS = 40;
 const turnOffPromotion =
   'sysctl -q net.ipv4.conf.all.promote_secondaries=0 net.ipv4.conf.eth0.promote_secondaries=0';
 

@@ -17,7 +17,7 @@ import { Directors } from './directors.ts';
 import { type DirectorEvent, directorEvents } from './events.ts';
 import { changedWeights, direct, listBalancerLines, marked, nat, natServers } from './virtual-servers.ts';
 
-const { first, second, added, sorry } = natServers;
+const { first, second, added, retired, sorry } = natServers;
 const addresses = [nat, direct, marked];
 /** connections.py opens ten connections a second to each address. */
 const connectionsPerS = 10 * addresses.length;
@@ -100,10 +100,16 @@ class LvsRound {
   }
 
   /** Returns nothing for Keepalived itself, whose losses are only recorded. */
-  #getAllowedLosses(title: string, event: Pick<DirectorEvent, 'row' | 'endsChecker'>): Losses | undefined {
+  #getAllowedLosses(
+    title: string,
+    event: Pick<DirectorEvent, 'row' | 'endsChecker' | 'keepsVips'>,
+  ): Losses | undefined {
     const ofKeepalived = this.#lossesOfKeepalived.get(title);
     if (!this.#directors.isMigrated || !ofKeepalived) return undefined;
-    const detectionS = event.endsChecker ? Number(/its node after about (\d+) s/.exec(this.#report)?.[1]) : 0;
+    const detectionS =
+      event.endsChecker && !event.keepsVips
+        ? Number(/its node after about (\d+) s/.exec(this.#report)?.[1])
+        : 0;
     const announcedS = (readTimeOfRowS(this.#report, event.row) ?? 0) + detectionS;
     return {
       failed: Math.ceil(Math.max(ofKeepalived.failed + 0.5 * connectionsPerS, announcedS * connectionsPerS)),
@@ -116,6 +122,7 @@ class LvsRound {
     const { cluster, isMigrated } = directors;
     const servers = [first, this.#server];
     const holder = event.keepsVips && isMigrated ? 'lb1' : 'lb2';
+    const sinceS = await cluster.run('lb1', 'date +%s');
     const faults = await this.#measure(name, servers, this.#getAllowedLosses(name, event), async () => {
       await event.cause(directors, 'lb1');
       await pause(5000);
@@ -124,6 +131,9 @@ class LvsRound {
         `timeout 60 sh -c 'until ip address show to ${nat} | grep -q .; do sleep 1; done'`,
       );
     });
+    const findStop = `journalctl --since @${sinceS.trim()} --grep 'Result of stop operation for vip-'`;
+    if (holder === 'lb1' && (await cluster.tryRun('lb1', findStop)).status === 0)
+      faults.push('the VIPs have left lb1');
     const title = `repair of ${name}`;
     faults.push(
       ...(await this.#measure(
@@ -143,7 +153,9 @@ class LvsRound {
     const directors = this.#directors;
     await directors.stopOnly(first);
     const faults = await this.#measure('one server is down', [this.#server], noLosses, async () => {});
-    await directors.stopOnly(first, this.#server);
+    // ldirectord uses the sorry server only if the drained server is down too.
+    const usesLdirectord = this.#form.options.includes('ldirectord');
+    await directors.stopOnly(first, this.#server, ...(usesLdirectord ? [retired] : []));
     faults.push(...(await this.#measure('all servers are down', [sorry], noLosses, async () => {})));
     await directors.stopOnly();
     return faults;
