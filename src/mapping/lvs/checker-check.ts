@@ -11,11 +11,12 @@ import type { Rule } from '../rule.ts';
 
 /**
  * The command succeeds if either unit is active, so it also succeeds before the cutover. With `fall`, a restart of the
- * checker moves nothing. With `rise`, neither does a start that fails at once.
+ * checker moves nothing. With `rise`, neither does a start that fails at once, and the node first learns the open
+ * connections from the sync daemon, which stops with the checker.
  */
 const parameters = {
   command: `/bin/systemctl is-active ${checkerUnit} keepalived.service`,
-  rise: '2',
+  rise: '5',
   fall: '2',
   timeout: '10',
   user: 'root',

@@ -8,10 +8,20 @@ LDIRECTORD_PID_FILE=/run/ldirectord.ldirectord-kp2pcm.cf.pid
 # check that tests it, which would stop the VIPs.
 add_hook after_stop start_real_server_checkers
 add_hook before_update start_real_server_checkers
+add_hook after_stop adopt_checks_after_late_start
 
 start_real_server_checkers() {
   if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
   run on_nodes "${plan[balancers]}" node_start_real_server_checker "$CHECKER_UNIT"
+}
+
+# If Keepalived was already dead, as in a repeated cutover, the check has failed before the checker could start.
+adopt_checks_after_late_start() {
+  local node
+  if [[ ${plan[balanced_by]} != keepalived || $dry_run == yes ]]; then return 0; fi
+  for node in ${plan[balancers]}; do
+    if ! runs_keepalived "$node"; then adopt_check_results && return; fi
+  done
 }
 
 node_start_real_server_checker() { # CHECKER-UNIT
@@ -21,17 +31,36 @@ node_start_real_server_checker() { # CHECKER-UNIT
   node_start_lvs_without_failed_servers systemctl start "$1"
 }
 
-# A reload keeps the connections and the persistence of the real servers that stay.
+# A reload keeps the connections and the persistence of the real servers that stay. But a Keepalived that cannot load
+# the new file ends, so the nodes take turns, and those with VIPs come last.
 add_hook after_prepare_step reload_real_server_checkers
 
 reload_real_server_checkers() {
-  if [[ $changing == no ]]; then return 0; fi
-  run on_nodes "${plan[balancers]}" node_reload_real_server_checker "$CHECKER_UNIT" "$LDIRECTORD_PID_FILE"
+  local node idle='' active=''
+  if [[ ${changing:-no} == no ]]; then return 0; fi
+  for node in ${plan[balancers]}; do
+    if [[ " ${holders[*]} " == *" $node "* ]]; then active+=" $node"; else idle+=" $node"; fi
+  done
+  for node in $idle $active; do
+    run on_node "$node" node_reload_real_server_checker "$CHECKER_UNIT" ||
+      die "$CHECKER_UNIT on $node has ended at its reload. Find the cause there: journalctl -u $CHECKER_UNIT." \
+        "Fix it, restart that unit, and run this script again."
+    run on_node "$node" node_reload_ldirectord "$LDIRECTORD_PID_FILE" /etc/ha.d/ldirectord-kp2pcm.cf
+  done
 }
 
-node_reload_real_server_checker() { # CHECKER-UNIT PID-FILE-OF-LDIRECTORD
-  if systemctl is-active --quiet "$1"; then systemctl reload "$1" || return; fi
-  if [[ -s $2 ]]; then pkill -HUP --pidfile "$2" --full ldirectord || true; fi
+node_reload_real_server_checker() { # CHECKER-UNIT
+  local before
+  if ! systemctl is-active --quiet "$1"; then return 0; fi
+  before=$(systemctl show --property=MainPID "$1")
+  systemctl reload "$1" && sleep 2 && [[ $(systemctl show --property=MainPID "$1") == "$before" ]]
+}
+
+# At a reload, ldirectord removes each server with weight 0 until its next check. So it gets only a changed file.
+node_reload_ldirectord() { # PID-FILE FILE
+  if [[ ! -e $2 ]] || cmp -s "$2" "$1.loaded"; then return 0; fi
+  if [[ -s $1 ]]; then pkill -HUP --pidfile "$1" --full ldirectord || true; fi
+  cp "$2" "$1.loaded"
 }
 
 # A clean stop of the earlier checker would remove the IPVS services that ldirectord has taken over.
@@ -162,5 +191,5 @@ node_kill_ldirectord() { # PID-FILE
     session=$(ps -o sid= -p "$pid")
     pkill -KILL -s "${session// /}" || true
   fi
-  rm -f "$1"
+  rm -f "$1" "$1.loaded"
 }
