@@ -8,7 +8,7 @@ export const featuresByGuidePage: Readonly<Record<string, readonly string[]>> = 
   'database.md': ['databases and DRBD'],
   'fencing.md': ['the quorum device', 'fencing devices', 'fencing devices in a pair', 'a watchdog'],
   'install.md': [],
-  'lvs.md': ['LVS'],
+  'lvs.md': ['LVS', '`--lvs ldirectord`'],
   'migration.md': ['IPv4 VIPs', 'IPv6 VIPs', '`collect`', '`run`'],
   'nfs.md': [
     'disks and nfs-ganesha',

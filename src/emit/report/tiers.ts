@@ -1,7 +1,7 @@
 // This table says how far each feature is tested. The README, the report and the first page are made from it.
 // A test shows that a form of the gate uses each stable feature that a plan can show.
 
-import { getResourceLookupTables, profileOf } from '../../plan/contents.ts';
+import { changesMacAddress, getResourceLookupTables, profileOf } from '../../plan/contents.ts';
 import type { Plan, PlanAddress, Primitive } from '../../plan/plan.ts';
 import { testedSystems } from '../../plan/tested-systems.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
@@ -86,8 +86,10 @@ const managesDatabase = (plan: Plan): boolean =>
   usesAgent('systemd:drbd')(plan) ||
   (hasManagedUnits(plan) && (plan.databases ?? []).length > 0);
 
-const hasVirtualInterface = (plan: Plan): boolean =>
-  usesRule('vmac')(plan) || getResourceLookupTables(plan).addresses.some(({ leaves }) => leaves);
+const balancesWith =
+  (program: string) =>
+  ({ balancers = [] }: Plan): boolean =>
+    balancers.some(({ keeper }) => keeper === program);
 
 export const tiers: readonly Tier[] = [
   {
@@ -106,6 +108,14 @@ export const tiers: readonly Tier[] = [
       ['unicast', usesUnicast],
       ['`nopreempt`', ({ instances }) => instances.some(({ preempts }) => !preempts)],
       ['sync groups', ({ instances }) => instances.some((group) => group.instances.length > 1)],
+      ['`track_file`', usesRule('track-file')],
+      ['`track_process`', usesRule('track-process')],
+      ['`preempt_delay`', usesRule('preempt-delay')],
+      ['the keyword `promote_secondaries`', usesRule('promote-secondaries')],
+      ['`virtual_rules`', usesRule('virtual-rule')],
+      ['`vrrp_strict` or `no_accept`', usesRule('no-accept')],
+      ['`use_vmac` with `--vmac macvlan`', usesRule('vmac')],
+      ['LVS', balancesWith('keepalived')],
       ['the quorum device', ({ cluster }) => cluster.quorumDevice !== undefined],
       ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
       ['fencing devices', ({ cluster }) => cluster.fencing === 'devices'],
@@ -137,8 +147,8 @@ export const tiers: readonly Tier[] = [
         'disks without fencing',
         (plan) => getResourceLookupTables(plan).hasMounts && plan.cluster.fencing === 'none',
       ],
-      ['`vrrp_strict` or `no_accept`', usesRule('no-accept')],
-      ['`use_vmac` or `use_ipvlan`', hasVirtualInterface],
+      ['`use_vmac` or `use_ipvlan` without its interface', changesMacAddress],
+      ['`--lvs ldirectord`', balancesWith('ldirectord')],
       ['`--agents fast`', (plan) => profileOf(plan) === 'fast'],
       ['mail alerts', ({ alerts }) => alerts.length > 0],
       ['joining an existing cluster'],
@@ -152,15 +162,9 @@ export const tiers: readonly Tier[] = [
     features: [
       ['other services of kp2pcm.yaml', hasDeclaredService],
       ['databases and DRBD', managesDatabase],
-      ['LVS', ({ balancers = [] }) => balancers.length > 0],
       ['five or more nodes', ({ nodes }) => nodes.length > 4],
       ['instances without a VIP', ({ warnings = [] }) => warnings.some(({ code }) => code === 'KP347')],
-      ['`track_file`', usesRule('track-file')],
-      ['`track_process`', usesRule('track-process')],
       ['ping monitors', usesRule('track-bfd', 'ping-script')],
-      ['`preempt_delay`', usesRule('preempt-delay')],
-      ['the keyword `promote_secondaries`', usesRule('promote-secondaries')],
-      ['`virtual_rules`', usesRule('virtual-rule')],
       [
         'static network settings',
         ({ files }) => files.some(({ path }) => path.endsWith('/kp2pcm-static-network')),

@@ -97,9 +97,11 @@ it('a plan counts as stable only if the gate has each kind of its resources', as
 });
 
 it('reviewers read the features outside the stable tier, and the runbook says what to do', () => {
-  const { plan } = planNodes(renderVrrpPair({ lines: 'state BACKUP\npreempt_delay 5' }), { agents: 'fast' });
+  const { plan } = planNodes(renderVrrpPair({ before: 'global_defs {\nvrrp_notify_fifo /run/states\n}\n' }), {
+    agents: 'fast',
+  });
   for (const text of renderForReviewers(plan))
-    expect(text).toContain(' Limited: --agents fast. Experimental: preempt_delay.');
+    expect(text).toContain(' Limited: --agents fast. Experimental: FIFOs.');
   expect(renderRunbookText(plan)).toContain('Limited: Try it on test machines first.');
 });
 
