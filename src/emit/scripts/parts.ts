@@ -394,6 +394,12 @@ const parts: readonly ScriptPart[] = [
     when: ({ balancers = [] }) => balancers.length > 0,
   },
   {
+    name: 'start-checkers',
+    for: 'steps',
+    in: ['migrate.sh'],
+    when: ({ balancers = [] }) => balancers.length > 0,
+  },
+  {
     name: 'balancer-peers',
     for: 'checks',
     in: ['migrate.sh'],

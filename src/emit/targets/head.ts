@@ -1,4 +1,4 @@
-import { getResourceLookupTables } from '../../plan/contents.ts';
+import { checkerUnit } from '../../mapping/checker-unit.ts';
 import { estimateFailoverWithFencingDelayMs } from '../../plan/downtime-by-event.ts';
 import { formatSeconds, listTotemOptions } from '../../plan/failover-time.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -7,7 +7,7 @@ import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
 import { buildColocationAndOrderArguments } from '../commands/colocations-and-orders.ts';
 import { formatNameValueArguments } from '../commands/words.ts';
-import { listPackagesOfAgents } from '../scripts/needs.ts';
+import { listAgentsAndChecker, listPackagesOfAgents } from '../scripts/needs.ts';
 
 const width = 100;
 
@@ -36,7 +36,7 @@ export function explainHowToSetCorosyncTimers(plan: Plan, shell: ClusterShell = 
 
 /** Names the packages without which an agent of the plan fails. Only migrate.sh checks for them. */
 function describeNeededPackages(plan: Plan): string | undefined {
-  const agents = getResourceLookupTables(plan).primitives.map(({ agent }) => agent);
+  const agents = listAgentsAndChecker(plan);
   const lists = Object.entries({
     'Debian and Ubuntu': listPackagesOfAgents(agents, 'debian'),
     'RHEL and Fedora': listPackagesOfAgents(agents, 'fedora'),
@@ -77,6 +77,9 @@ export function renderHeaderComment(
     plan.followed !== undefined &&
       'DATA: only migrate.sh checks the replication, and adopts the running primary without a restart. While ' +
         'Keepalived runs, the cluster must be in maintenance mode. Otherwise both would promote.',
+    plan.balancers?.[0]?.keeper === 'keepalived' &&
+      'LVS: no VIP runs on a load balancer without its health checker. After you have disabled Keepalived, run ' +
+        `there: systemctl enable --now ${checkerUnit}`,
     describeNeededPackages(plan),
     constraintCommands.length > 0 &&
       'The VIPs follow a resource that is not part of this plan. If this file does not contain the ' +

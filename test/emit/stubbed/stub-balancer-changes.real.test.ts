@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
 import { planNodes } from '../../memory-tree.ts';
 import { StubWorld } from '../worlds/stub-world.ts';
@@ -30,8 +30,56 @@ it.each([
 ])('with changing=%s, the prepare step reloads the health checker on %j', (changing, nodes) => {
   const world = simulateDirectors();
   world.callScriptFunctions('migrate.sh', `${reachAll} changing=${changing}\nreload_real_server_checkers`);
-  const reloads = world.listCalls('systemctl').filter(({ words }) => words.join(' ') === `reload ${checker}`);
+  const reloads = world
+    .listCalls('systemctl')
+    .filter(({ words }) => words.join(' ') === `reload-or-restart ${checker}`);
   expect(reloads.map(({ node }) => node).sort()).toEqual(nodes);
+});
+
+/** Defines a systemctl whose checker is enabled and never runs. */
+const endingChecker = `systemctl() {
+    echo "$*" >>"$STUB_WORLD/systemctl-$on"
+    case $1 in is-active) return 3 ;; show) echo MainPID=0 ;; esac
+  }
+  sleep() { :; }
+  on_node() { on=$1 "\${@:2}"; }
+  on_nodes() { on_node dir2 "\${@:2}"; }
+  node_start_lvs_without_failed_servers() { "$@"; }`;
+
+it('an update leaves the active node alone if the stopped checker of the other node cannot start', () => {
+  const world = simulateDirectors();
+  const { status, output } = world.callScriptFunctions(
+    'migrate.sh',
+    `${reachAll} changing=yes holders=([vip]=dir1)\n${endingChecker}\nreload_real_server_checkers`,
+  );
+  expect(output).toContain(`${checker} on dir2 has ended at its reload`);
+  expect(status).toBe(1);
+  expect(readFileSync(`${world.folder}/systemctl-dir2`, 'utf8')).toContain('reload-or-restart');
+  expect(existsSync(`${world.folder}/systemctl-dir1`)).toBe(false);
+});
+
+it('the cutover stops if the checker ends after its start', () => {
+  const { status, output } = simulateDirectors().callScriptFunctions(
+    'migrate.sh',
+    `${reachAll}\n${endingChecker}\nstart_real_server_checkers`,
+  );
+  expect(output).toContain(`${checker} does not keep running`);
+  expect(status).toBe(1);
+});
+
+it.each([
+  ['on_node() { :; }', /^$/],
+  ['on_node() { [[ $1 == dir1 ]]; }', /^!! \S+ needs \/usr\/sbin\/keepalived, which dir2 lacks\./],
+  [
+    'on_node() { :; }; KEEPALIVED_UNIT=lb.service',
+    /^!! .* Replace its default name with lb.service everywhere/,
+  ],
+])('with %s, preflight judges what the checker needs', (setUp, finding) => {
+  const { output } = simulateDirectors().callScriptFunctions(
+    'migrate.sh',
+    `${reachAll}\n${setUp}\ncheck_needs_of_real_server_checkers`,
+  );
+  expect(output).toMatch(finding);
 });
 
 it('preflight does not take the test of the health checker for a check that needs Keepalived', () => {

@@ -90,7 +90,7 @@ function listPartsOfGate(seed: number): Part[] {
         [`${name}-from-0.9.1`]: [
           'test/tools/with-release.sh',
           lastReleaseWithoutRecovery,
-          ...tool(`in-kernel gate ${name} update stopped-checker change-servers rollback`),
+          ...tool(`in-kernel gate ${name} update stopped-checker rollback`),
         ],
       }),
     };

@@ -1,0 +1,93 @@
+# This part starts and reloads the health checker of the LVS real servers.
+add_hook preflight check_needs_of_real_server_checkers
+
+check_needs_of_real_server_checkers() {
+  local node
+  if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
+  if [[ "${parameter_of[*]} " != *" $CHECKER_UNIT $KEEPALIVED_UNIT "* ]]; then
+    problem "The health checker must know Keepalived's unit. Replace its default name with $KEEPALIVED_UNIT everywhere" \
+      "in each script."
+  fi
+  for node in ${plan[balancers]}; do
+    if is_reachable "$node" && ! on_node "$node" test -x /usr/sbin/keepalived; then
+      problem "$CHECKER_UNIT needs /usr/sbin/keepalived, which $node lacks. Make that path a link to your Keepalived."
+    fi
+  done
+}
+
+# The unit conflicts with keepalived.service, so it starts only when that is dead. It must run before Pacemaker runs the
+# check that tests it, which would stop the VIPs.
+add_hook after_stop start_real_server_checkers
+add_hook before_update start_real_server_checkers
+add_hook after_stop adopt_checks_after_late_start
+
+start_real_server_checkers() {
+  if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
+  run on_nodes "${plan[balancers]}" node_start_real_server_checker "$CHECKER_UNIT"
+  run on_nodes "${plan[balancers]}" node_does_checker_keep_running "$CHECKER_UNIT" ||
+    die "$CHECKER_UNIT does not keep running, so Pacemaker would stop the VIPs. Find the cause: journalctl -u" \
+      "$CHECKER_UNIT. Fix it and run this script again, or run rollback.sh."
+}
+
+# systemctl succeeds even if the program then ends at once.
+node_does_checker_keep_running() { # CHECKER-UNIT
+  local before
+  before=$(systemctl show --property=MainPID "$1")
+  sleep 2
+  [[ $before != MainPID=0 && $(systemctl show --property=MainPID "$1") == "$before" ]]
+}
+
+# If Keepalived was already dead, as in a repeated cutover, the check has failed before the checker could start.
+adopt_checks_after_late_start() {
+  local node
+  if [[ ${plan[balanced_by]} != keepalived || $dry_run == yes ]]; then return 0; fi
+  for node in ${plan[balancers]}; do
+    if ! runs_keepalived "$node"; then adopt_check_results && return; fi
+  done
+}
+
+node_start_real_server_checker() { # CHECKER-UNIT
+  systemctl enable "$1"
+  if systemctl is-active --quiet "$1"; then return 0; fi
+  systemctl reset-failed "$1" 2>/dev/null || true
+  node_start_lvs_without_failed_servers systemctl start "$1"
+}
+
+# A reload keeps the connections and the persistence of the real servers that stay. But a Keepalived that cannot load
+# the new file ends, so the nodes take turns, and those with VIPs come last. A stopped checker is started in its turn.
+add_hook after_prepare_step reload_real_server_checkers
+
+reload_real_server_checkers() {
+  local node idle='' active=''
+  if [[ ${changing:-no} == no ]]; then return 0; fi
+  for node in ${plan[balancers]}; do
+    if [[ " ${holders[*]} " == *" $node "* ]]; then active+=" $node"; else idle+=" $node"; fi
+  done
+  for node in $idle $active; do
+    run on_node "$node" node_reload_real_server_checker "$CHECKER_UNIT" ||
+      die "$CHECKER_UNIT on $node has ended at its reload. Find the cause there: journalctl -u $CHECKER_UNIT." \
+        "Fix it, and run this script again."
+    run on_node "$node" node_reload_ldirectord "$LDIRECTORD_PID_FILE" /etc/ha.d/ldirectord-kp2pcm.cf
+  done
+}
+
+node_reload_real_server_checker() { # CHECKER-UNIT
+  if ! systemctl is-active --quiet "$1" && ! systemctl is-enabled --quiet "$1" 2>/dev/null; then return 0; fi
+  systemctl reset-failed "$1" 2>/dev/null || true
+  systemctl reload-or-restart "$1" && node_does_checker_keep_running "$1"
+}
+
+# At a reload, ldirectord removes each server with weight 0 until its next check. So it gets only a changed file.
+node_reload_ldirectord() { # PID-FILE FILE
+  if [[ ! -e $2 ]] || cmp -s "$2" "$1.loaded"; then return 0; fi
+  if [[ -s $1 ]]; then pkill -HUP --pidfile "$1" --full ldirectord || true; fi
+  cp "$2" "$1.loaded"
+}
+
+# A clean stop of the earlier checker would remove the IPVS services that ldirectord has taken over.
+add_hook after_update remove_checkers_that_ldirectord_replaces
+
+remove_checkers_that_ldirectord_replaces() {
+  if [[ ${plan[balanced_by]} != ldirectord ]]; then return 0; fi
+  run on_nodes "${plan[balancers]}" node_remove_real_server_checker "$CHECKER_UNIT" "/etc/systemd/system/$CHECKER_UNIT"
+}
