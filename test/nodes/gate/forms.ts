@@ -198,7 +198,7 @@ export const forms: Readonly<Record<string, Form>> = {
     checkSettings: ['interval 2', 'fall 2', 'weight 60'],
     listInstanceLines: () => [[...trackScript, ...notifyScripts]],
   },
-  // Each keyword has its own instance. Keepalived sees no process in a namespace, so only a weight lets it start.
+  // Each keyword has its own instance. A Keepalived that starts in a namespace sees no process, and needs a weight.
   keywords: {
     options: ['--vmac', 'macvlan'],
     services: Object.values(vipByKeyword).map((vip) => ({ ...web, vip })),

@@ -69,6 +69,9 @@ async function rollBackAfterFailover(pairs: Pairs): Promise<string[]> {
     judgeServer(await pair.readState(), getPeer(node)),
   );
   faults.push(...(await rollBack(pairs)));
+  // In a namespace, Keepalived finds a tracked process only at a reload. The rollback has reloaded only the peer.
+  if (pair.form.globalLines?.some((line) => line.includes('vrrp_track_process')))
+    await pair.cluster.run(node, 'systemctl reload keepalived');
   await brokenService.repair(pair, node);
   if (pair.form.check?.includes('stop keepalived'))
     await pair.cluster.run(node, 'systemctl start keepalived');
