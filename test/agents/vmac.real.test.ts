@@ -338,6 +338,25 @@ describe.skipIf(!canRunIpaddr2)('the cutover of a virtual MAC address', () => {
   });
 });
 
+describe.skipIf(!canRunKeepalived)('before it kills Keepalived, migrate.sh', () => {
+  it('deletes only the macvlans that have a virtual MAC address and no VIP', async () => {
+    const host = await createTestHost();
+    host.runIpCommands([
+      'link add link eth0 name backup address 00:00:5e:00:01:33 type macvlan',
+      'link add link eth0 name master address 00:00:5e:00:01:34 type macvlan',
+      'link add link eth0 name foreign address 02:00:00:00:01:35 type macvlan',
+      'address add 192.0.2.10/24 dev master',
+    ]);
+    const { plan } = translateForTwoNodes(buildKeepalivedConf('use_vmac', oneAddress));
+    const functions = ['node_delete_unused_interfaces', 'node_delete_idle_vmac_interfaces'].map((name) =>
+      extractShellFunction(plan, name, 'migrate.sh'),
+    );
+    const script = [...functions, 'node_delete_idle_vmac_interfaces', 'ip -br link show type macvlan'];
+    const { output } = host.run(['bash', '-euc', script.join('\n')]);
+    expect(output.match(/^\w+/gm)).toEqual(['master', 'foreign']);
+  });
+});
+
 /** Builds a shell script that moves the VIP from the VMAC interface to eth0, using the functions of migrate.sh. */
 function buildScriptToMoveVipOffVmac(folder: string): string {
   const { plan } = translateForTwoNodes(buildKeepalivedConf('use_vmac', oneAddress));

@@ -80,6 +80,17 @@ node_move_vips_to_base_interface() { # RESOURCE ADDRESS INTERFACE...
   node_undo_temporary_network_changes
 }
 
+# A killed Keepalived leaves its multicast group. If it has adopted its VMAC interface, as after a rollback, that IGMP
+# message has the virtual MAC address, and the switch then sends the VIP's traffic to the backup node. An interface that
+# is deleted first sends nothing.
+add_hook before_kill node_delete_idle_vmac_interfaces
+
+node_delete_idle_vmac_interfaces() {
+  local names
+  mapfile -t names < <(ip -o link show type macvlan | awk -F ': |@' '/ link\/ether 00:00:5e:00:0[12]:/ { print $2 }')
+  node_delete_unused_interfaces "${names[@]}" || true
+}
+
 node_delete_unused_interfaces() { # INTERFACE...
   local interface
   for interface in "$@"; do
