@@ -1,5 +1,6 @@
 // The events that only the form `keywords` has. Each of them fails if its keyword is missing.
 import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
+import { pause } from '../harness/live-cluster.ts';
 import { brokenService, type GateEvent, run, takeNodeOut } from './event.ts';
 import { getPeer, maintenanceFile, strictVip, vipByKeyword, web } from './forms.ts';
 import type { Pair } from './pair.ts';
@@ -41,6 +42,8 @@ export const keywordEvents: Readonly<Record<string, GateEvent>> = {
     cause: async (pair, node) => {
       await brokenService.cause(pair, node);
       await waitForVipOnNode(pair.cluster, vipByKeyword.preempt_delay, getPeer(node));
+      // A peer that is within its own delay needs one monitor to notice its VIP. Known faults has the shorter case.
+      await pause(4000);
       await brokenService.repair(pair, node);
       await waitForVipOnNode(pair.cluster, web.vip, node);
     },
