@@ -182,6 +182,15 @@ describe.skipIf(!canRunKeepalived)('ocf:kp2pcm:vmac', () => {
     expect(runVmacAgent(host, 'monitor', parameters).status).toBe(success);
   });
 
+  it('stops successfully although a running Keepalived recreates the interface', async () => {
+    const host = await createTestHost();
+    await host.startKeepalived(buildKeepalivedConf('use_vmac', oneAddress));
+    const readIndex = () => host.run(['ip', '-o', 'link', 'show', 'dev', 'vrrp.51']).output.split(':')[0];
+    const deletedIndex = Number(readIndex());
+    expect(runVmacAgent(host, 'stop', parameters)).toMatchObject({ status: success, log: '' });
+    await expect.poll(() => Number(readIndex())).toBeGreaterThan(deletedIndex);
+  });
+
   it('reports "not running" if its interface is down, and brings it up at its start', async () => {
     const host = await createTestHost();
     runVmacAgent(host, 'start', parameters);
