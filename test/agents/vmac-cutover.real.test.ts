@@ -10,13 +10,12 @@ import {
   runIpInNamespaceSync,
 } from '../daemon/election/namespace.ts';
 import { requireTool } from '../require-tool.ts';
+import { createTestHost, destroyTestHosts } from './address-hosts.ts';
 import type { RoutingHost } from './routing-host.ts';
 import { extractShellFunction } from './script-function.ts';
 import {
   buildKeepalivedConf,
   canRunKeepalived,
-  closeTestHosts,
-  createTestHost,
   getVmacAgentParameters,
   notRunning,
   oneAddress,
@@ -50,7 +49,7 @@ async function createTestClient(host: RoutingHost): Promise<ChildProcess> {
 
 afterEach(async () => {
   for (const client of clients.splice(0)) closeNamespace(client);
-  await closeTestHosts();
+  await destroyTestHosts();
 });
 
 const address = { ip: '192.0.2.10', cidr_netmask: '24' };

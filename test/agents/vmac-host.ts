@@ -3,7 +3,7 @@ import { getVirtualInterfaceOfEachInstance } from '../../src/keepalived/instance
 import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
-import { RoutingHost } from './routing-host.ts';
+import type { RoutingHost } from './routing-host.ts';
 
 export const success = 0;
 export const failed = 1;
@@ -11,18 +11,6 @@ export const notConfigured = 6;
 export const notRunning = 7;
 export const canRunKeepalived =
   ['ip', 'keepalived'].every(requireTool) && requireRoot('interfaces are made in a network namespace');
-
-const hosts: RoutingHost[] = [];
-
-export async function createTestHost(): Promise<RoutingHost> {
-  const host = await RoutingHost.open();
-  hosts.push(host);
-  return host;
-}
-
-export async function closeTestHosts(): Promise<void> {
-  for (const host of hosts.splice(0)) await host.close();
-}
 
 /**
  * Returns a keepalived.conf with one VRRP instance. `vmacLines` is its use_vmac directive, and `addressBlocks` has its

@@ -1,12 +1,11 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { requireTool } from '../require-tool.ts';
+import { createTestHost, destroyTestHosts } from './address-hosts.ts';
 import { getAgentPath } from './agent-sandbox.ts';
 import type { RoutingHost } from './routing-host.ts';
 import {
   buildKeepalivedConf,
   canRunKeepalived,
-  closeTestHosts,
-  createTestHost,
   failed,
   getVmacAgentParameters,
   notConfigured,
@@ -16,7 +15,7 @@ import {
   success,
 } from './vmac-host.ts';
 
-afterEach(closeTestHosts);
+afterEach(destroyTestHosts);
 
 /**
  * Returns the `ip link` details of a VMAC interface, and the sysctl settings of that interface and its parent eth0.
