@@ -75,3 +75,20 @@ it('a result of the gate outlasts a commit, but not a change of its scripts', ()
   const later = openResults(directory, 'two', []);
   expect(['old', 'new'].map((scripts) => later.hasPassed(withScripts(scripts)))).toEqual([true, false]);
 });
+
+it('the page marks a part that has failed and passed with the same sources, until these change', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'kp2pcm-results-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const other = { name: 'a/other', command: ['true'] };
+  const runAndReadOutcome = (sources, program) => {
+    const part = { name: 'a/race', command: [program] };
+    for (const one of [part, other]) openResults(directory, sources, [part, other]).run(one);
+    return /a\/race \| (.*?) \|/.exec(readFileSync(join(directory, 'page.md'), 'utf8'))?.[1];
+  };
+  expect([
+    runAndReadOutcome('one', 'false'),
+    runAndReadOutcome('one', 'true'),
+    runAndReadOutcome('two', 'false'),
+    runAndReadOutcome('three', 'true'),
+  ]).toEqual(['FAILED', 'passed, but also FAILED', 'FAILED', 'passed']);
+});

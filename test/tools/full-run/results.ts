@@ -45,13 +45,15 @@ export class Results {
     return result?.hasPassed === true && (acceptsOtherSources || result.sources === this.#identify(part));
   }
 
-  /** Runs a part. If this process is killed meanwhile, the part has no result. */
+  /** Runs a part. If this process is killed meanwhile, the part has no result, or keeps its failure with these sources. */
   run(part: Part): void {
     const [program = '', ...words] = part.command;
     const sources = this.#identify(part);
     const path = join(this.#run.logDirectory, part.name);
     mkdirSync(dirname(path), { recursive: true });
-    this.#record(part);
+    const earlier = this.#readPage().get(part.name);
+    const hasFailed = earlier?.sources === sources && !earlier.hasPassed;
+    if (!hasFailed) this.#record(part);
     const [log, beganMs] = [openSync(`${path}.log`, 'w'), Date.now()];
     // With CI, a test fails if a program is missing. It would otherwise be skipped.
     const env = {
@@ -65,15 +67,23 @@ export class Results {
     if (error) writeFileSync(log, `${error.message}\n`);
     closeSync(log);
     const seconds = Math.round((Date.now() - beganMs) / 1000);
-    this.#record(part, { hasPassed: status === 0, seconds, commit: this.#run.commit, sources });
+    const hasPassed = status === 0;
+    this.#record(part, {
+      hasPassed,
+      hasAlsoFailed: hasPassed && hasFailed,
+      seconds,
+      commit: this.#run.commit,
+      sources,
+    });
   }
 
   describe(part: Part): string {
     const result = this.#readPage().get(part.name);
     if (!result) return `${'not run'.padEnd(16)}${part.name}`;
-    const { hasPassed, seconds, commit, sources } = result;
+    const { hasPassed, hasAlsoFailed, seconds, commit, sources } = result;
     const age = sources === this.#identify(part) ? '' : ` (with the sources of ${commit})`;
     const log = hasPassed ? '' : `, see ${join(this.#run.logDirectory, part.name)}.log`;
-    return `${hasPassed ? 'passed' : 'FAILED'}${`${seconds} s`.padStart(8)}  ${part.name}${age}${log}`;
+    const mark = hasAlsoFailed ? ', but has also FAILED with the same sources' : '';
+    return `${hasPassed ? 'passed' : 'FAILED'}${`${seconds} s`.padStart(8)}  ${part.name}${age}${log}${mark}`;
   }
 }
