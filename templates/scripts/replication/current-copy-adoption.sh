@@ -4,6 +4,7 @@ add_hook before_handover mark_adopted_primaries
 add_hook before_update mark_adopted_primaries
 add_hook before_update_simulation mark_primaries_in_simulation
 add_hook after_update_simulation remember_restarted_primaries
+add_hook before_update stop_restarted_databases
 add_hook after_update choose_restarted_primaries
 
 declare -A restarted_primary=()
@@ -66,10 +67,26 @@ remember_restarted_primaries() { # OUTPUT-OF-CRM-SIMULATE
   done
 }
 
+# Each server that stops changes a node attribute, at which Pacemaker plans anew. After a demotion, it no longer knows
+# that the server has the old parameters, and would promote it without a restart. So all servers stop before the change.
+stop_restarted_databases() {
+  local database id
+  for database in "${!restarted_primary[@]}"; do
+    id=kp-cutover-$database-restart
+    log_description_and_run "stop all servers of $database, with a temporary constraint ($id)" \
+      cibadmin --modify --allow-create --scope constraints --xml-text "<constraints>
+      <rsc_location id='$id' rsc='$database-clone'><rule id='$id-rule' score='-INFINITY'>
+      <expression id='$id-node' attribute='#uname' operation='defined'/></rule></rsc_location></constraints>"
+    wait_until_idle
+  done
+}
+
 # A Redis that has been restarted waits for a person, who has given that answer by confirming the change.
 choose_restarted_primaries() {
   local database node contents end
   for database in "${!restarted_primary[@]}"; do
+    run cibadmin --delete-all --force --xpath "//rsc_location[@id='kp-cutover-$database-restart']"
+    wait_until_idle
     node=${restarted_primary[$database]} end=$((SECONDS + 1800))
     while [[ -z $(list_promoted_nodes "$database-clone" "$this_node") ]] && ((SECONDS < end)); do
       contents=$(list_values_of_node_attribute "$database-contents")
@@ -83,5 +100,10 @@ choose_restarted_primaries() {
       sleep 1
     done
     wait_until_idle
+    # The final checks require a failover, which is possible only after the replicas have copied the data again.
+    node=$(list_promoted_nodes "$database-clone" "$this_node")
+    if [[ -n $node && $dry_run == no ]] && wait_for_replicas "$database-clone" 120; then
+      wait_until_replica_can_be_promoted "$database-clone" "$node" || true
+    fi
   done
 }

@@ -78,6 +78,18 @@ wait_for_replicas() { # CLONE SECONDS
   done
 }
 
+wait_until_replica_can_be_promoted() { # CLONE NODE-WITH-THE-PRIMARY
+  local id='[^ ]+'
+  if is_clone_in_plan "$1"; then id=${1%-clone}; fi
+  for _ in {1..60}; do
+    if [[ $(crm_simulate --simulate --live-check --node-fail "$2" 2>&1) =~ \*\ Promote\ +${id}[:\ ] ]]; then
+      return 0
+    fi
+    sleep 1
+  done
+  return 1
+}
+
 remind_of_drill() {
   if [[ ${option[drill]:-} == yes || $(cat "$WORK_DIR/drill-passed" 2>/dev/null) == "${nodes[*]}" ]]; then return 0; fi
   say "note    no drill has shown yet that the cluster can start the servers of${plan[followed]}. In a maintenance" \

@@ -66,18 +66,6 @@ wait_for_replicas_during_drill() {
   done
 }
 
-wait_until_replica_can_be_promoted() { # CLONE NODE-WITH-THE-PRIMARY
-  local id='[^ ]+'
-  if is_clone_in_plan "$1"; then id=${1%-clone}; fi
-  for _ in {1..60}; do
-    if [[ $(crm_simulate --simulate --live-check --node-fail "$2" 2>&1) =~ \*\ Promote\ +${id}[:\ ] ]]; then
-      return 0
-    fi
-    sleep 1
-  done
-  return 1
-}
-
 record_passed_drill() {
   if ((problems == 0)); then on_nodes "${reachable_nodes[*]}" node_record_drilled_nodes "$WORK_DIR" "${nodes[*]}"; fi
 }

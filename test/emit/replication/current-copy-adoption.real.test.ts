@@ -32,8 +32,9 @@ describe.skipIf(!requireRoot('namespaces'))('an update that restarts Redis', () 
       list_promoted_nodes() { echo "$primary"; }
       list_values_of_node_attribute() { echo 'db1 5 0 1000' && echo "db2 $keys 0 1000"; }
       crm_resource() { printf 'resource redis is running on: %s\\n' db1 db2; }
-      run() { echo "$keys keys: $*" && primary=db2; }
+      run() { if [[ $1 != cibadmin ]]; then echo "$keys keys: $*" && primary=db2; fi; }
       wait_until_idle() { :; }
+      wait_for_replicas() { false; }
       say() { :; }
       primary=db2
       remember_restarted_primaries '  * Restart    redis:0    ( Promoted db2 )  due to resource definition change'

@@ -75,7 +75,10 @@ describe.runIf(canRunClusterTests())(
       expect(status).toBe(1);
     });
 
-    it('announces the restart for a changed parameter, and loses no write in it', async () => {
+    it('announces the restart for a changed parameter, restarts both servers, and loses no write', async () => {
+      const identifyServers = () =>
+        Promise.all(nodeNames.map((node) => run(pair.nodes, node, redis.identifyServer)));
+      const earlierServers = await identifyServers();
       const { lost } = await pair.measure('changed parameter', async () => {
         const { status, stdout } = await applyPlan('port: 6379');
         expect(status, stdout).toBe(0);
@@ -84,6 +87,7 @@ describe.runIf(canRunClusterTests())(
       });
       expect(lost).toBe(0);
       await waitUntilProtected(pair, 'db1');
+      for (const server of await identifyServers()) expect(earlierServers).not.toContain(server);
     });
   },
 );
