@@ -38,7 +38,8 @@ node_list_keepalived_daemons() {
     if [[ $process == "$main" ]] || node_is_in_container "$process"; then continue; fi
     if ! grep -qsE '^Uid:\s+0\s+0\s' "/proc/$process/status"; then continue; fi
     parent=$(sed -n 's/^PPid:\s*//p' "/proc/$process/status")
-    if [[ /proc/$parent/exe -ef /proc/$process/exe ]] || grep -qs '/kp2pcm[^/]*\.service$' "/proc/$process/cgroup"; then continue; fi
+    if [[ /proc/$parent/exe -ef /proc/$process/exe ]]; then continue; fi
+    if grep -qsE '/(keepalived-checker|kp2pcm[^/]*)\.service$' "/proc/$process/cgroup"; then continue; fi
     echo "$process"
   done
 }

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { checkerUnit } from '../../src/mapping/checker-unit.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
@@ -204,6 +205,15 @@ mysql -p$X </usr/local/etc/up.sql`,
       expect(stderr).toContain('Keepalived runs in a container');
       expect(stderr).not.toContain('not running');
       expect(readDirectory('lb2')['kp2pcm-facts.json']).toContain('"inContainer": true');
+    });
+
+    it('does not take the health checker of a migrated load balancer for Keepalived', async () => {
+      const login = `keepalived -nPf /usr/local/ha.conf >/dev/null 2>&1 &
+        until [[ -s /run/vrrp.pid ]]; do sleep 0.02; done
+        echo 0::/system.slice/${checkerUnit} >/run/cgroup; mount --bind /run/cgroup /proc/$!/cgroup`;
+      writeHost('lb1', { [main]: withScript, 'usr/local/ha.conf': buildSampleKeepalivedConf(100), login });
+      expect((await collect('lb1')).exitCode).toBe(0);
+      expect(readDirectory('lb1')[main]).toBe(withScript);
     });
 
     it('follows changes of the node, but replaces an edited copy only with --overwrite', async () => {
