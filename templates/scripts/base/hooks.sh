@@ -6,6 +6,7 @@ declare -A hooks=(
   [more_usage]=''    # --help has printed the common options.
   [plan_parsed]=''   # The plan has been read, and its VIPs are about to be listed.
   [before_kill]=''   # On a node, just before a unit gets SIGKILL. Gets the unit.
+  [before_enable]='' # A script has failed in the handover, and enables Keepalived again. Gets the node.
 
   # The checks of migrate.sh and check.sh, in their order
   [before_vip_checks]='' # Explains why VIPs are down. check.sh --brief stops at the first failure.
@@ -18,6 +19,8 @@ declare -A hooks=(
   [excuse_failover]=''   # At the same time. Gets a group and its node, and succeeds if the group need not move.
   [describe_standby]=''  # Gets a node that is on standby, and prints the cause if it knows it.
   [interface_checks]=''  # On a node, for each interface that is up. Gets it and the VIPs, and prints faults.
+
+  [restart_conflicts]='' # Gets a node on which Keepalived runs. Prints the command that starts what it has stopped.
 
   # check.sh
   [drift_checks]='' # The resources and constraints have been compared with the plan.

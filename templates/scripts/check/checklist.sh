@@ -283,7 +283,7 @@ check_services_enabled_at_boot() {
   local node text
   for node in "${reachable_nodes[@]}"; do
     if runs_keepalived "$node"; then
-      report_failed_check "$(advise_on_running_keepalived "$node" "$KEEPALIVED_UNIT")"
+      report_failed_check "$(advise_on_running_keepalived "$node" "$KEEPALIVED_UNIT" "$(run_hook restart_conflicts "$node")")"
     elif [[ ${facts["$node UnitFileState"]} == enabled ]]; then
       rank=later report_failed_check "Keepalived would start at the next boot of $node. Run there: systemctl disable $KEEPALIVED_UNIT"
     elif [[ -n ${facts["$node starter"]:-} ]]; then

@@ -2,9 +2,9 @@
 
 # A stop of Keepalived is not enough: clients would keep sending to this node, and its notify scripts have run for
 # Keepalived's states. After the restart, the VIPs are announced again, and the scripts get the node's true state.
-advise_on_running_keepalived() { # NODE UNIT
+advise_on_running_keepalived() { # NODE UNIT [COMMAND, which must follow the stop]
   echo "Keepalived runs on $1. The repair moves that node's resources." \
-    "Run there: systemctl disable --now $2; systemctl restart pacemaker"
+    "Run there: systemctl disable --now $2; ${3:+$3; }systemctl restart pacemaker"
 }
 
 # Pacemaker exits if the node that leads the cluster has a newer feature set, and does so at each further start.

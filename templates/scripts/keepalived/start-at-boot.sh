@@ -37,6 +37,7 @@ enable_keepalived_where_safe() {
   collect_node_facts
   for node in "${reachable_nodes[@]}"; do
     if ! has_unit_property_in_backup "$node" UnitFileState=enabled || ! can_boot_with_keepalived "$node"; then continue; fi
+    run_hook before_enable "$node" >&2
     if run on_node "$node" node_enable_keepalived "$KEEPALIVED_UNIT" >&2; then printf '%s ' "$node"; fi
   done
 }

@@ -223,7 +223,7 @@ run_preflight_step() {
   if [[ $changing == yes ]]; then
     for node in "${nodes[@]}"; do
       if runs_keepalived "$node"; then
-        problem "Pacemaker holds the VIPs, but $(advise_on_running_keepalived "$node" "$KEEPALIVED_UNIT")"
+        problem "Pacemaker holds the VIPs, but $(advise_on_running_keepalived "$node" "$KEEPALIVED_UNIT" "$(run_hook restart_conflicts "$node")")"
       # Pacemaker already holds the VIPs, so Keepalived must not start at boot. Report a node where it is enabled. Skip
       # joining nodes, and all nodes after half a rollback, because migrate.sh will disable Keepalived there.
       elif [[ ${facts["$node UnitFileState"]:-} == enabled && " ${cluster[missing]}" != *" $node "* ]] && ! is_in_maintenance_mode; then

@@ -47,13 +47,14 @@ node_restore_real_server_weights() { # LINES-OF-IPVSADM
 add_hook place_checks verify_virtual_servers_of_active_nodes
 
 verify_virtual_servers_of_active_nodes() {
-  local node missing services
+  local node missing services restart="systemctl restart $CHECKER_UNIT"
+  if [[ ${plan[balanced_by]} == ldirectord ]]; then restart='systemctl restart pacemaker'; fi
   for node in ${plan[balancers]}; do
     if [[ " ${holders[*]} " != *" $node "* ]] || ! is_reachable "$node"; then continue; fi
     read -ra services <<<"${plan["balances $node"]:-}"
     missing=$(on_node "$node" node_list_missing_virtual_servers "${services[@]}")
     run_check_and_print_ok_or_failure "$node has its virtual servers" \
-      "$node has VIPs, but its kernel lacks $missing. Run there: pcs node standby, and restart its health checker" \
+      "$node has VIPs, but its kernel lacks $missing. Run there: pcs node standby --wait; $restart; pcs node unstandby" \
       test -z "$missing"
   done
 }
@@ -80,6 +81,22 @@ verify_real_server_checkers_run() {
       *) report_failed_check "$CHECKER_UNIT does not run on $node, so that node cannot balance. Run there: systemctl restart $CHECKER_UNIT" ;;
     esac
   done
+}
+
+# A starting Keepalived stops the checker, and Pacemaker keeps the VIPs from a node on which neither runs.
+add_hook restart_conflicts advise_start_of_real_server_checker
+
+advise_start_of_real_server_checker() { # NODE
+  if [[ ${plan[balanced_by]} == keepalived && " ${plan[balancers]} " == *" $1 "* ]]; then echo "systemctl start $CHECKER_UNIT"; fi
+}
+
+# The two units conflict. If both are enabled, systemd starts only the checker at boot, and no VIP comes up.
+add_hook before_enable disable_real_server_checker
+
+disable_real_server_checker() { # NODE
+  if on_node "$1" systemctl is-enabled --quiet "$CHECKER_UNIT" 2>/dev/null; then
+    run on_node "$1" systemctl disable "$CHECKER_UNIT" || true
+  fi
 }
 
 add_hook before_return stop_real_server_checks

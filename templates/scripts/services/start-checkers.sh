@@ -53,6 +53,23 @@ node_start_real_server_checker() { # CHECKER-UNIT
   node_start_lvs_without_failed_servers systemctl start "$1"
 }
 
+# A missing brace or include file removes virtual servers, and no VIP shows that.
+add_hook preview preview_real_server_changes
+
+preview_real_server_changes() {
+  local text
+  if [[ ${changing:-no} == no ]]; then return 0; fi
+  text=$(
+    # shellcheck disable=SC2317 # install_plan_files calls it
+    install_file() {
+      if [[ $1 != */keepalived-checker.conf ]] || ! is_reachable "$3" || ! on_node "$3" test -e "$1"; then return 0; fi
+      describe_replacement "$3" "$1" changes
+    }
+    install_plan_files
+  )
+  if [[ -n $text ]]; then say "$text"; fi
+}
+
 # A reload keeps the connections and the persistence of the real servers that stay. But a Keepalived that cannot load
 # the new file ends, so the nodes take turns, and those with VIPs come last. A stopped checker is started in its turn.
 add_hook after_prepare_step reload_real_server_checkers
@@ -65,8 +82,9 @@ reload_real_server_checkers() {
   done
   for node in $idle $active; do
     run on_node "$node" node_reload_real_server_checker "$CHECKER_UNIT" ||
-      die "$CHECKER_UNIT on $node has ended at its reload. Find the cause there: journalctl -u $CHECKER_UNIT." \
-        "Fix it, and run this script again."
+      die "$CHECKER_UNIT on $node has ended at its reload, so that node cannot balance. The other nodes have the new" \
+        "file too, and must not restart. Find the cause on $node: journalctl -u $CHECKER_UNIT. Fix it and run this" \
+        "script again, or return to the earlier plan: bash $WORK_DIR/scripts/migrate.sh"
     run on_node "$node" node_reload_ldirectord "$LDIRECTORD_PID_FILE" /etc/ha.d/ldirectord-kp2pcm.cf
   done
 }

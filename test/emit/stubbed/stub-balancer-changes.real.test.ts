@@ -172,3 +172,29 @@ it.each([
     nodes,
   );
 });
+
+it('an update shows what it changes in the file of the health checker', () => {
+  const world = simulateDirectors();
+  world.writeFile('keepalived-checker.conf', 'real_server one\nreal_server two\n');
+  const { output } = world.callScriptFunctions(
+    'migrate.sh',
+    `${reachAll} changing=yes
+    install_plan_files() { install_file "$STUB_WORLD/keepalived-checker.conf" 600 dir1 <<<'real_server one'; }
+    preview_real_server_changes`,
+  );
+  expect(output).toMatch(/on dir1 changes\..*\n +-real_server two\n/s);
+});
+
+it('an interrupted handover disables the health checker where it enables Keepalived again', () => {
+  const { output } = simulateDirectors().callScriptFunctions(
+    'migrate.sh',
+    `${reachAll} holders=([vip]=dir1)
+    find_reachable_nodes() { :; }; collect_node_facts() { :; }; runs_keepalived() { false; }
+    on_node() { :; }; run() { echo "+ $*"; }
+    enable_keepalived_where_safe >/dev/null`,
+  );
+  expect(output.match(/^\+ .*/gm)).toEqual([
+    `+ on_node dir1 systemctl disable ${checker}`,
+    '+ on_node dir1 node_enable_keepalived keepalived.service',
+  ]);
+});
