@@ -1,10 +1,9 @@
 import { dirname } from 'node:path';
+import { defaultWorkDirectory } from '../../plan/work-directory.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import type { Session } from '../session.ts';
 import type { RelayConnection } from './relay-connection.ts';
 import type { ScriptToRun } from './script-to-run.ts';
-
-const defaultWorkDirectory = '/var/lib/kp2pcm/cluster';
 
 /**
  * Returns the variables from which the scripts build the commands that they advise. These work on the workstation.

@@ -26,7 +26,7 @@ export function getSystemdUnitFromAgentName(agent: string): string | undefined {
 export function describeHandoverOfUnit(unit: string, nodes: string): string {
   const [, version, cluster] = unitOfPostgresqlCluster.exec(unit) ?? [];
   return version === undefined
-    ? `migrate.sh disables ${unit} in systemd without stopping it, and rollback.sh enables it again.`
+    ? `migrate.sh disables ${unit} in systemd without stopping it, and rollback.sh enables it again if it was enabled.`
     : // systemctl disable is not enough for PostgreSQL, because a systemd generator enables the unit again at each boot.
       `So that systemd no longer starts it, replace \`auto\` with \`manual\` in \`/etc/postgresql/${version}/${cluster}/start.conf\` on ${nodes}.`;
 }

@@ -2,6 +2,7 @@
 
 import type { GaneshaService, NfsService, Service } from '../../companion/services.ts';
 import type { ManualStep, PlanFile } from '../../plan/plan.ts';
+import { defaultWorkDirectory } from '../../plan/work-directory.ts';
 import { quoteForSystemd, quoteText } from '../../shell/quote-text.ts';
 import { listSourcePositions } from '../contribution.ts';
 import { findNfsStateDirectory } from './service-resources.ts';
@@ -26,13 +27,17 @@ function buildSystemdDropInForGanesha(service: GaneshaService): PlanFile[] {
   // At each start, Ganesha reads and empties v4old, and then moves the clients of v4recov there. So a third start finds
   // no client that has not connected since the first. A client that has connected is in both directories and counts
   // twice, so that the grace period cannot end early. Ganesha empties v4old itself when a grace period ends.
-  const mergeLists = `cd ${defaultGaneshaStatePath} && test -d v4old && cp -aT v4old v4recov && rm -r v4old`;
+  // Its own directories stay, because it could not create them on a full disk, and would then read neither list.
+  const mergeLists =
+    `cd ${defaultGaneshaStatePath} && test -d v4old && cp -aT v4old v4recov && ` +
+    "find v4old -mindepth 1 ! -regex 'v4old/node[0-9]*' -delete";
   const lines = [
     '# Clients take their locks back from the next server only if it knows them.',
     '[Service]',
     `ExecStartPre=/bin/sh -c ${quoteForSystemd(`test -L ${defaultGaneshaStatePath} || { ${move}; }`)}`,
     '# Without this, several starts in quick succession make the server forget its clients.',
     `ExecStartPre=-/bin/sh -c ${quoteForSystemd(mergeLists)}`,
+    ...(service.filesystem ? requireDiskForGanesha(service.filesystem.directory) : []),
   ];
   return [
     createSystemdDropIn(
@@ -44,16 +49,49 @@ function buildSystemdDropInForGanesha(service: GaneshaService): PlanFile[] {
 }
 
 /**
+ * Returns the lines that skip a start on a standby node. Pacemaker would take that server for started at a failover,
+ * although it has found no export. The drop-in is there before the cutover and after a rollback too, and the state
+ * files of the scripts tell these times apart.
+ */
+function requireDiskForGanesha(directory: string): string[] {
+  const mayStart =
+    `mountpoint -q ${quoteText(directory)} || ` +
+    `test ! -e ${defaultWorkDirectory}/cutover-begun || test -e ${defaultWorkDirectory}/holding-still`;
+  return [
+    '# While Pacemaker mounts the disk, the server starts only on the node that has it.',
+    `ExecCondition=/bin/sh -c ${quoteForSystemd(mayStart)}`,
+  ];
+}
+
+/** Returns the restart that moves the list of the clients to the shared disk. */
+export function listManualStepsForGanesha(
+  { name: { value, at } }: Service,
+  ganesha: GaneshaService,
+): ManualStep[] {
+  if (findNfsStateDirectory(ganesha, 'ganesha') === undefined) return [];
+  return [
+    {
+      title: 'Restart the NFS server once',
+      instruction:
+        `At a time of your choice, run \`pcs resource restart ${value}\` once. Only a restart moves the list of the ` +
+        'clients to the shared disk. Without this step, they lose their locks at the first failover.',
+      when: 'after',
+      from: listSourcePositions([at]),
+    },
+  ];
+}
+
+/**
  * Describes how long NFS clients wait after a failover. The times were measured with NFS-Ganesha 4.3 and 6.5 and
  * NFSv4.1 clients.
  */
-export function describeNfsClientDowntime(name: string, service: GaneshaService): string {
-  const restart =
+export function describeNfsClientDowntime(service: GaneshaService): string {
+  const sharedState =
     findNfsStateDirectory(service, 'ganesha') === undefined
-      ? 'Put RecoveryRoot on a disk that all nodes share. Otherwise clients lose their locks at each failover.'
-      : `After the migration, run \`pcs resource restart ${name}\` once. From then on, clients keep their locks when the server moves.`;
+      ? ' Put RecoveryRoot on a disk that all nodes share. Otherwise clients lose their locks at each failover.'
+      : '';
   return (
-    ` ${restart} With \`Lease_Lifetime = 10;\` in the NFSv4 block of /etc/ganesha/ganesha.conf, clients ` +
+    `${sharedState} With \`Lease_Lifetime = 10;\` in the NFSv4 block of /etc/ganesha/ganesha.conf, clients ` +
     'can write again 8 to 14 s after the server has moved. With the default of 60 they wait longer. If a ' +
     'client has disappeared without unmounting, or uses NFSv4.0, all clients wait for Grace_Period (90 s).'
   );

@@ -308,3 +308,18 @@ it('check.sh reports the shared disk if a standby node has mounted it, even at a
   world.writeFile('disk', 'node2 /var/lib/nfs\n');
   expect(checkMounts()).toEqual({ status: 1, output: expect.stringContaining('is mounted on node2, where') });
 });
+
+it.each([
+  ['nfs1', /^$/],
+  ['nfs1 nfs2', /^NOT OK +nfs-ganesha runs on nfs2 without its disk.*systemctl stop nfs-ganesha\n$/s],
+])('check.sh judges an nfs-ganesha that runs on %s', (nodes, finding) => {
+  world.remove();
+  world = new StubWorld(getFixturePlan('companion/ganesha'));
+  const { output } = world.callScriptFunctions(
+    'check.sh',
+    `reachable_nodes=(nfs1 nfs2) pacemaker['runs files-fs']=nfs1
+    on_node() { [[ '${nodes}' == *$1* ]]; }
+    check_units_run_only_beside_disks`,
+  );
+  expect(output).toMatch(finding);
+});

@@ -151,6 +151,16 @@ export const nfsEvents: Readonly<Record<string, NfsEvent>> = {
     pause: 'busy-disk',
     targets: ['active'],
   },
+  // Configuration management restarts the server on the standby nodes too, and one of them then takes over.
+  'restart-without-disk': {
+    ...standby,
+    cause: async (servers, node) => {
+      for (const other of servers.nodes.filter((name) => name !== node))
+        await servers.cluster.run(other, 'systemctl restart nfs-ganesha');
+      await standby.cause(servers, node);
+    },
+    targets: ['active'],
+  },
   'late-disk': { ...bootWithLateDisk, pause: 'move', targets: ['active'] },
   'late-disks': { ...bootWithLateDisk, pause: 'late-disk', targets: ['both'] },
   // The outage outlasts the interval of the device's monitor.
