@@ -195,6 +195,26 @@ describe('kp2pcm init', () => {
     expect(readFileSync(new URL('../../docs/guide/nfs.md', import.meta.url), 'utf8')).toContain(settings);
   });
 
+  it('proposes the nfs-ganesha of docs/guide/nfs.md for a script that starts it on a disk', () => {
+    const input = buildTwoNodeInput([
+      `notify_master "/bin/sh -c 'mount -t ext4 /dev/sdb1 /data; systemctl start nfs-ganesha'"`,
+      `notify_backup "/bin/sh -c 'systemctl stop nfs-ganesha; umount /data'"`,
+    ]);
+    const guide = readFileSync(new URL('../../docs/guide/nfs.md', import.meta.url), 'utf8');
+    const [, example = ''] = /## nfs-ganesha.*?```yaml\n(.*?)```/s.exec(guide) ?? [];
+    const filesystem = { device: '/dev/sdb1', directory: '/data', type: 'ext4' };
+    for (const text of [readSuggestedSettings(input), example])
+      expect(parseCompanion(text).services).toMatchObject([{ what: { ganesha: { filesystem } } }]);
+  });
+
+  it('does not advise to edit a script that the proposed disk and service replace', () => {
+    const { text } = initCompanion(
+      buildTwoNodeInput([`notify_master "/bin/sh -c 'mount /dev/sdb1 /data; systemctl start smbd'"`]),
+    );
+    expect(text).toContain('systemd:smbd');
+    expect(text).not.toContain('Remove the commands');
+  });
+
   it('marks the file system type and the export as examples if the scripts do not reveal them', () => {
     const text = initCompanion(buildTwoNodeInput([tracked, ...mounting])).text ?? '';
     expect(text).toContain('These values are examples: type.');

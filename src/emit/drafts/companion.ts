@@ -23,7 +23,7 @@ import {
   type ReplicationProposal,
 } from './database.ts';
 import { findServicesUsedByScripts, type ServiceUse } from './service-uses.ts';
-import { proposeDiskAndNfsServices } from './storage.ts';
+import { proposeDiskAndNfsServices, proposeGaneshaService } from './storage.ts';
 
 const width = 100;
 
@@ -195,12 +195,21 @@ function draftServicesSection(
   // are active on the same node, because a node can run only one NFS server.
   const [server, ...otherServers] = storage.filter(({ found }) => found.nfsLine);
   const isMovingServer = server !== undefined && otherServers.length === 0;
+  // As an ordinary unit, NFS-Ganesha would keep the list of its clients on the local disk.
+  const [ganesha, ...otherGaneshas] = storage.filter(({ instance }) =>
+    usesByUnit
+      .get('nfs-ganesha')
+      ?.some(({ role, group }) => role === 'started on disk' && group.source.name === instance),
+  );
+  const isMovingGanesha = ganesha !== undefined && otherGaneshas.length === 0 && server === undefined;
   const storageServices = storage.flatMap((groupStorage) =>
-    proposeDiskAndNfsServices(
-      groupStorage.instance,
-      groupStorage.found,
-      isMovingServer && groupStorage === server,
-    ),
+    isMovingGanesha && groupStorage === ganesha
+      ? proposeGaneshaService(groupStorage.instance, groupStorage.found)
+      : proposeDiskAndNfsServices(
+          groupStorage.instance,
+          groupStorage.found,
+          isMovingServer && groupStorage === server,
+        ),
   );
   if (usesByUnit.size + storageServices.length === 0) {
     // The example of a web server would mislead the administrator of a database.
@@ -235,6 +244,7 @@ function draftServicesSection(
     ]),
     ...[...usesByUnit]
       .filter(([unit]) => !isMovingServer || !nfsServerUnits.includes(unit))
+      .filter(([unit]) => !isMovingGanesha || unit !== 'nfs-ganesha')
       .flatMap(([unit, mentions]) => draftSystemdServiceYaml(unit, mentions, usedNames, cluster)),
   ];
 }
@@ -324,7 +334,8 @@ function draftSystemdServiceYaml(
           'Make sure that the unit exists, and that the script does not stop it.',
       filterByRole('asked besides').length > 0 &&
         'The weight of a check differs between nodes. That check is kept.',
-      (startingGroups.size > 1 || filterByRole('started besides').length > 0) &&
+      (startingGroups.size > 1 ||
+        (filterByRole('started besides').length > 0 && filterByRole('started on disk').length === 0)) &&
         'A notify script that starts this service will still run. Remove the commands that start and stop the service from that script.',
       filterByRole('started on disk').length > 0 &&
         'The script starts this service after it has mounted the disk, so the cluster must stop it before the disk.',

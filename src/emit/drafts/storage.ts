@@ -68,6 +68,19 @@ export function proposeDiskAndNfsServices(
   return [...disks, { name: 'nfs', remarks, lines: [follows, 'nfs:', ...indent(block)] }];
 }
 
+/** Proposes the entries for the disks of an instance whose script mounts them, and then starts NFS-Ganesha. */
+export function proposeGaneshaService(instance: string, storage: FoundStorage): StorageProposal[] {
+  const [serverDisk = {}, ...disks] = storage.disks;
+  return [
+    ...proposeDiskAndNfsServices(instance, { ...storage, disks }, false),
+    {
+      name: 'nfs',
+      remarks: warnAboutExampleMountValues(serverDisk),
+      lines: [`follows: ${quoteYaml(instance)}`, 'ganesha:', ...indent(draftFilesystemYaml(serverDisk))],
+    },
+  ];
+}
+
 const exampleMountPoint = '/srv/data';
 
 const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
