@@ -12,8 +12,9 @@ import { allowanceMs, getActiveNode, judgeServer } from './judge.ts';
 import { countRequestsDuring, describeGaps } from './lost-requests.ts';
 import { Pair } from './pair.ts';
 import { playEvent, waitForCheckScript, waitForRecovery, waitUntilFaultless } from './play-event.ts';
-import { regenerateForm, translateForm } from './scripts.ts';
+import { translateForm } from './scripts.ts';
 import { delayKeepalived, listLeftStateFiles, parseEventStep, playSteps } from './steps.ts';
+import { prepareUpdate, rollBackWithArchivedScript } from './update-steps.ts';
 
 /** The witness keeps Keepalived. */
 interface Pairs {
@@ -84,34 +85,16 @@ async function rollBackWithLateKeepalived(pairs: Pairs): Promise<string[]> {
   return [...(await rollBack(pairs)), ...(await waitForRecovery(pair))];
 }
 
-/**
- * Runs the rollback.sh of the first migration, alone in its directory. If an update has changed the plan ID, that script
- * must refuse. The archive then gets the script of the update, as the manual says.
- */
-async function rollBackWithArchivedScript(pairs: Pairs, release?: string): Promise<string[]> {
-  const pair = pairs.tested;
-  const { cluster } = pair;
-  const [directory, stored] = ['/root/archive', '/var/lib/kp2pcm/cluster/scripts/rollback.sh'];
-  const archive = translateForm(pair.form, release).filter(({ name }) => name === 'rollback.sh');
-  await copyOutputToNode(cluster, 'lb2', archive, directory);
-  const run = () => pair.runScript('lb2', `cd ${directory}; bash rollback.sh --yes`);
-  const readPlanId = (path: string): Promise<string> => cluster.run('lb2', `grep ^PLAN_ID= ${path}`);
-  if ((await readPlanId(`${directory}/rollback.sh`)) !== (await readPlanId(stored))) {
-    const refusal = requireExitStatus(1, await run());
-    printLine(refusal);
-    if (!refusal.includes(stored)) return ['the outdated rollback.sh does not name the right one'];
-    await cluster.run('lb2', `cp ${stored} ${directory}`);
-  }
-  return [...(await runScriptUnderRequests(pairs, 'rollback.sh', run)), ...(await waitForRecovery(pair))];
-}
-
 async function playStep(step: string, pairs: Pairs, release?: string): Promise<string[]> {
   const { witness, tested } = pairs;
   if (step === 'update') await copyOutputToNode(tested.cluster, 'lb1', translateForm(tested.form));
-  if (step === 'regenerate')
-    await copyOutputToNode(tested.cluster, 'lb1', regenerateForm(tested.form, release));
+  if (step === 'regenerate') await prepareUpdate(tested, release);
   if (['migrate', 'update', 'regenerate'].includes(step)) return migrate(pairs);
-  if (step === 'archived-rollback') return rollBackWithArchivedScript(pairs, release);
+  if (step === 'archived-rollback')
+    return rollBackWithArchivedScript(tested, async (run) => [
+      ...(await runScriptUnderRequests(pairs, 'rollback.sh', run)),
+      ...(await waitForRecovery(tested)),
+    ]);
   if (step === 'rollback-after-failover') return rollBackAfterFailover(pairs);
   if (step === 'rollback-with-late-keepalived') return rollBackWithLateKeepalived(pairs);
   return playEvent(...parseEventStep(step, events), witness, tested);

@@ -34,9 +34,10 @@ export const translateForm = (form: Form, release?: string): Files =>
 export const writeReportOfForm = (form: Form): string =>
   writeFiles(form, (collected) => collected.translate(form.options), 'MIGRATION.md')[0]?.text ?? '';
 
-/** Returns the scripts that the installed package makes of the output directory of a release. */
+/** Returns the scripts that the installed package makes of the output directory of a release, or of one file. */
 export const regenerateForm = (form: Form, release?: string): Files =>
   writeFiles(form, (collected) => {
+    if (form.usesMainCommand) return collected.translateOneFile(form.options, collected.installPackage());
     collected.translate(form.options, release);
     return collected.regenerate();
   });

@@ -60,12 +60,18 @@ export class CollectedNodes {
     return execFileSync(process.execPath, [...program, ...words], { cwd, stdio: 'pipe', encoding: 'utf8' });
   }
 
-  /** Installs the npm package of these sources, and writes the output directory again, as the manual does. */
-  regenerate(): { name: string; text: string }[] {
+  /** Installs the npm package of these sources, and returns its directory, which can be used as a release. */
+  installPackage(): string {
     const script = `(cd "$1" && npm pack --pack-destination "$OLDPWD")
-      npm install --global --offline --ignore-scripts --prefix installed ./kp2pcm-*.tgz
-      installed/bin/kp2pcm regenerate out/`;
+      npm install --global --offline --ignore-scripts --prefix installed ./kp2pcm-*.tgz`;
     execFileSync('bash', ['-ec', script, 'bash', getSourcePath('')], { cwd: this.directory, stdio: 'pipe' });
+    return join(this.directory, 'installed/lib/node_modules/kp2pcm');
+  }
+
+  /** Writes the output directory again with the installed package, as the manual does. */
+  regenerate(): { name: string; text: string }[] {
+    this.installPackage();
+    execFileSync('installed/bin/kp2pcm', ['regenerate', 'out/'], { cwd: this.directory, stdio: 'pipe' });
     return this.readOutput();
   }
 

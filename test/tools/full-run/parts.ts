@@ -46,6 +46,9 @@ const fixedRounds = {
   ],
 };
 
+/** These events of the form `lvs` need the health checker and its check, as an update installs them. */
+const eventsOfChecker = 'stopped-checker started-keepalived empty-table';
+
 const roundsWithQuorumDevice = ['move,switch-restart,kill-primary', 'kill-primary'];
 
 /** Redis also gets ten cuts of the network, after the rounds. */
@@ -64,7 +67,8 @@ function listTestsWithMoreInputs(files: ReturnType<typeof readProjectFiles>): st
 
 function listPartsOfGate(seed: number): Part[] {
   return Object.entries(forms).flatMap(([name, form]) => {
-    const round = tool(`${form.balances ? 'in-kernel ' : ''}gate ${name} --seed ${seed}`);
+    const gate = `${form.balances ? 'in-kernel ' : ''}gate ${name}`;
+    const round = tool(`${gate} --seed ${seed}`);
     const steps = ['update', ...drawSteps(name, seed)].join(' ');
     const afterUpdate = [
       'test/tools/with-release.sh',
@@ -74,7 +78,7 @@ function listPartsOfGate(seed: number): Part[] {
     const updateFrom = (commit: string): string[] => [
       'test/tools/with-release.sh',
       commit,
-      ...tool(`gate ${name} regenerate archived-rollback`),
+      ...tool(`${gate} regenerate ${form.balances ? `${eventsOfChecker} ` : ''}archived-rollback`),
     ];
     const commands = {
       [name]: name === 'managed' ? afterUpdate : round,
@@ -84,14 +88,9 @@ function listPartsOfGate(seed: number): Part[] {
       ...(['default', 'managed'].includes(name) && {
         [`${name}-from-0.8.0`]: updateFrom(lastReleaseWithVisibleCommands),
         [`${name}-from-0.9.0`]: updateFrom(lastReleaseWithHiddenDropIn),
-        [`${name}-from-0.9.1`]: updateFrom(lastReleaseWithoutRecovery),
       }),
-      ...(form.balances && {
-        [`${name}-from-0.9.1`]: [
-          'test/tools/with-release.sh',
-          lastReleaseWithoutRecovery,
-          ...tool(`in-kernel gate ${name} update stopped-checker rollback`),
-        ],
+      ...(['default', 'quorum', 'managed', 'nfs', 'lvs'].includes(name) && {
+        [`${name}-from-0.9.1`]: updateFrom(lastReleaseWithoutRecovery),
       }),
     };
     return Object.entries(commands).map(([part, command]) => ({

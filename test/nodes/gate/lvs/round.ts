@@ -8,11 +8,13 @@ import { LiveCluster, pause } from '../../harness/live-cluster.ts';
 import { requireExitStatus } from '../../harness/plain-scripts.ts';
 import { isUserModeLinux } from '../../harness/test-programs.ts';
 import { printLine } from '../../prove/watch.ts';
+import { followAdvice } from '../advice.ts';
 import { type Form, listKeepalivedFiles, listNodes } from '../forms.ts';
 import type { Pair } from '../pair.ts';
 import { waitForCheckScript } from '../play-event.ts';
 import { translateForm, writeReportOfForm } from '../scripts.ts';
 import { listLeftStateFiles, playSteps } from '../steps.ts';
+import { prepareUpdate, rollBackWithArchivedScript } from '../update-steps.ts';
 import { Directors } from './directors.ts';
 import { type DirectorEvent, directorEvents } from './events.ts';
 import { changedWeights, direct, listBalancerLines, marked, nat, natServers } from './virtual-servers.ts';
@@ -26,6 +28,7 @@ export const listLvsEvents = (): string[] => [
   ...Object.keys(directorEvents),
   'failed-servers',
   'empty-table',
+  'started-keepalived',
 ];
 export const closingLvsSteps = ['change-servers', 'rollback'];
 
@@ -64,10 +67,17 @@ class LvsRound {
     if (event) return this.#playEvent(step, event);
     if (step === 'failed-servers') return this.#failServers();
     if (step === 'empty-table') return this.#emptyTable();
+    if (step === 'started-keepalived') return this.#startKeepalived();
     if (step === 'change-servers') return this.#changeServers();
-    if (step === 'rollback') return this.#rollBack();
-    if (step === 'update') this.#release = undefined;
-    else if (step === 'ldirectord') this.#form = { ...this.#form, options: ['--lvs', 'ldirectord'] };
+    if (step === 'regenerate') return this.#regenerate();
+    if (step === 'rollback')
+      return [
+        ...(await this.#rollBack(() => this.#directors.rollBack())),
+        ...(await listLeftStateFiles(this.#directors)),
+      ];
+    if (step === 'archived-rollback')
+      return rollBackWithArchivedScript(this.#directors, (run) => this.#rollBack(run));
+    if (step === 'ldirectord') this.#form = { ...this.#form, options: ['--lvs', 'ldirectord'] };
     else if (step !== 'migrate') throw new Error(`There is no step ${step}. An example is reboot.`);
     const faults = await this.#migrate([this.#server]);
     if (step === 'ldirectord') await this.#directors.runOnAll(startSyncDaemons);
@@ -170,15 +180,23 @@ class LvsRound {
       'lb2',
       'bash /var/lib/kp2pcm/cluster/scripts/check.sh --brief',
     );
-    await cluster.run('lb1', 'pcs node standby');
-    await waitForVipOnNode(cluster, nat, 'lb2');
-    await cluster.run('lb1', 'systemctl restart keepalived-checker; pcs node unstandby');
+    await followAdvice(directors, 'lb1', stdout, /lacks all virtual servers/);
     await waitForVipOnNode(cluster, nat, 'lb1');
     const isCritical = status === 2 && stdout.includes('lacks all virtual servers');
     return [
       ...(isCritical ? [] : [`check.sh is not CRITICAL for an empty table:\n${stdout}`]),
       ...(await waitForCheckScript(directors, 'lb1')),
     ];
+  }
+
+  /** Somebody starts Keepalived on the standby, which stops its checker, and then follows the advice of check.sh. */
+  async #startKeepalived(): Promise<string[]> {
+    const directors = this.#directors;
+    await directors.cluster.run('lb2', 'systemctl unmask keepalived; systemctl start keepalived');
+    const { stdout } = await directors.runStoredScript('lb2', 'check.sh');
+    await followAdvice(directors, 'lb2', stdout, /Keepalived runs on lb2/);
+    await directors.cluster.run('lb2', 'systemctl mask keepalived');
+    return waitForCheckScript(directors, 'lb1');
   }
 
   /** Runs a script while a real server is down, which must not get connections again. */
@@ -197,9 +215,22 @@ class LvsRound {
     return faults;
   }
 
-  async #migrate(servers: readonly string[], inspect = async (): Promise<string[]> => []): Promise<string[]> {
+  async #regenerate(): Promise<string[]> {
+    await prepareUpdate(this.#directors, this.#release);
+    this.#release = undefined;
+    return this.#runMigration([this.#server]);
+  }
+
+  async #migrate(servers: readonly string[], inspect?: () => Promise<string[]>): Promise<string[]> {
+    await copyOutputToNode(this.#directors.cluster, 'lb1', translateForm(this.#form, this.#release));
+    return this.#runMigration(servers, inspect);
+  }
+
+  async #runMigration(
+    servers: readonly string[],
+    inspect = async (): Promise<string[]> => [],
+  ): Promise<string[]> {
     const directors = this.#directors;
-    await copyOutputToNode(directors.cluster, 'lb1', translateForm(this.#form, this.#release));
     const faults = await this.#runScript('migrate.sh', servers, (pair) => pair.migrate());
     directors.isMigrated = true;
     faults.push(...(await inspect()));
@@ -230,19 +261,19 @@ class LvsRound {
     return faults;
   }
 
-  async #rollBack(): Promise<string[]> {
+  async #rollBack(run: () => Promise<CommandResult>): Promise<string[]> {
     const directors = this.#directors;
-    const faults = await this.#runScript('rollback.sh', [this.#server], (pair) => pair.rollBack());
+    const faults = await this.#runScript('rollback.sh', [this.#server], run);
     directors.isMigrated = false;
     await directors.stopOnly();
-    return [...faults, ...(await listLeftStateFiles(directors))];
+    return faults;
   }
 }
 
 /**
  * Plays the events under Keepalived, migrates the form, plays the steps, and returns all faults. If the first step is
  * `ldirectord`, the migration uses `--lvs ldirectord`.
- * @param release The checkout of another release, whose scripts are used until the step `update`.
+ * @param release The checkout of another release, whose scripts are used until the step `regenerate`.
  */
 export async function playLvsRound(
   form: Form,

@@ -10,6 +10,7 @@ import { allowanceMs } from '../judge.ts';
 import { shortestCauseMs, waitForCheckScript, waitUntilFaultless } from '../play-event.ts';
 import { translateForm, writeReportOfForm } from '../scripts.ts';
 import { delayKeepalived, listLeftStateFiles, parseEventStep, playSteps } from '../steps.ts';
+import { prepareUpdate, rollBackWithArchivedScript } from '../update-steps.ts';
 import { type Pause, readAnnouncedPauseMs } from './announced-pauses.ts';
 import { type NfsEvent, nfsEvents } from './events.ts';
 import { findLongestPauseMs, judgeMembers, judgeMountHistory, judgePlacement } from './judge.ts';
@@ -39,6 +40,10 @@ class NfsRound {
     const servers = this.#servers;
     if (step === 'migrate') return this.#migrate(this.#release);
     if (step === 'update') return this.#migrate();
+    if (step === 'regenerate')
+      return prepareUpdate(servers, this.#release).then(() => this.#runScript(() => servers.migrate(), true));
+    if (step === 'archived-rollback')
+      return rollBackWithArchivedScript(servers, (run) => this.#runScript(run, false));
     if (step === 'rollback-after-failover')
       return [...(await this.playStep('standby:active')), ...(await this.#rollBack())];
     if (step === 'rollback-with-late-keepalived')
@@ -157,7 +162,7 @@ class NfsRound {
 
 /**
  * Migrates the form, plays the steps, reads all files again, and returns all faults. Nothing is cleaned between the steps.
- * @param release The checkout of another release, whose scripts are used until the step `update`.
+ * @param release The checkout of another release, whose scripts are used until the step `update` or `regenerate`.
  */
 export async function playNfsRound(
   form: Form,
