@@ -58,52 +58,65 @@ mark_primaries_in_simulation() {
 }
 
 remember_restarted_primaries() { # OUTPUT-OF-CRM-SIMULATE
-  local database
+  local database node
   for database in $(list_guarded_databases); do
-    if [[ ${plan["agent $database"]} == *:redis ]] && grep -qE "\* Restart +${database}[: ].*(Promoted|Master)" <<<"$1"; then
-      restarted_primary[$database]=$(list_promoted_nodes "$database-clone" "$this_node")
-      say "After the restart, this script chooses the copy of $database on ${restarted_primary[$database]} as the primary again."
+    # An interrupted run has left the name of the node in its constraint.
+    node=$(cibadmin --query --xpath "//expression[@id='kp-cutover-$database-restart-primary']" 2>/dev/null |
+      node_read_xml '/<expression / { print value("value") }') || true
+    if [[ -z $node && ${plan["agent $database"]} == *:redis ]] && grep -qE "\* Restart +${database}[: ].*(Promoted|Master)" <<<"$1"; then
+      node=$(list_promoted_nodes "$database-clone" "$this_node")
     fi
+    if [[ -z $node ]]; then continue; fi
+    restarted_primary[$database]=$node
+    say "After the restart, this script chooses the copy of $database on $node as the primary again."
   done
 }
 
 # Each server that stops changes a node attribute, at which Pacemaker plans anew. After a demotion, it no longer knows
 # that the server has the old parameters, and would promote it without a restart. So all servers stop before the change.
 stop_restarted_databases() {
-  local database id
+  local database id node
   for database in "${!restarted_primary[@]}"; do
-    id=kp-cutover-$database-restart
+    id=kp-cutover-$database-restart node=${restarted_primary[$database]}
+    advice="The servers of $database may be stopped. Run this script again, which starts them."
     log_description_and_run "stop all servers of $database, with a temporary constraint ($id)" \
       cibadmin --modify --allow-create --scope constraints --xml-text "<constraints>
-      <rsc_location id='$id' rsc='$database-clone'><rule id='$id-rule' score='-INFINITY'>
-      <expression id='$id-node' attribute='#uname' operation='defined'/></rule></rsc_location></constraints>"
+      <rsc_location id='$id' rsc='$database-clone'><rule id='$id-rule' score='-INFINITY' boolean-op='or'>
+      <expression id='$id-primary' attribute='#uname' operation='eq' value='$node'/>
+      <expression id='$id-replicas' attribute='#uname' operation='ne' value='$node'/></rule></rsc_location></constraints>"
     wait_until_idle
   done
 }
 
-# A Redis that has been restarted waits for a person, who has given that answer by confirming the change.
 choose_restarted_primaries() {
-  local database node contents end
+  local database node
   for database in "${!restarted_primary[@]}"; do
     run cibadmin --delete-all --force --xpath "//rsc_location[@id='kp-cutover-$database-restart']"
-    wait_until_idle
-    node=${restarted_primary[$database]} end=$((SECONDS + 1800))
-    while [[ -z $(list_promoted_nodes "$database-clone" "$this_node") ]] && ((SECONDS < end)); do
-      contents=$(list_values_of_node_attribute "$database-contents")
-      if [[ -n $(list_nodes_with_stopped_server "$database" "$node") ]]; then break; fi
-      # Each server reports when it has loaded its data.
-      if [[ -n $node ]] && (($(grep -c . <<<"$contents") >= $(crm_resource --locate --resource "$database" | wc -l))); then
-        if [[ $(propose_redis_copy "$node" <<<"$contents") != "$node" ]]; then break; fi
-        run attrd_updater --node "$node" --name "$database-copy" --update accepted
-        node='' end=$((SECONDS + 60))
-      fi
-      sleep 1
-    done
-    wait_until_idle
-    # The final checks require a failover, which is possible only after the replicas have copied the data again.
+    if [[ $dry_run == no ]]; then choose_restarted_primary "$database" "${restarted_primary[$database]}"; fi
+  done
+  # The final checks require a failover, which is possible only after the replicas have copied the data again.
+  for database in "${!restarted_primary[@]}"; do
     node=$(list_promoted_nodes "$database-clone" "$this_node")
     if [[ -n $node && $dry_run == no ]] && wait_for_replicas "$database-clone" 120; then
       wait_until_replica_can_be_promoted "$database-clone" "$node" || true
     fi
   done
+}
+
+# A Redis that has been restarted waits for a person, who has given that answer by confirming the change.
+choose_restarted_primary() { # DATABASE NODE
+  local database=$1 node=$2 contents end=$((SECONDS + 1800))
+  wait_until_idle
+  while [[ -z $(list_promoted_nodes "$database-clone" "$this_node") ]] && ((SECONDS < end)); do
+    contents=$(list_values_of_node_attribute "$database-contents")
+    if [[ -n $(list_nodes_with_stopped_server "$database" "$node") ]]; then break; fi
+    # Each server reports when it has loaded its data.
+    if [[ -n $node ]] && (($(grep -c . <<<"$contents") >= $(crm_resource --locate --resource "$database" | wc -l))); then
+      if [[ $(propose_redis_copy "$node" <<<"$contents") != "$node" ]]; then break; fi
+      run attrd_updater --node "$node" --name "$database-copy" --update accepted
+      node='' end=$((SECONDS + 60))
+    fi
+    sleep 1
+  done
+  wait_until_idle
 }

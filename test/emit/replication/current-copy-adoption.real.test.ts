@@ -35,6 +35,7 @@ describe.skipIf(!requireRoot('namespaces'))('an update that restarts Redis', () 
       run() { if [[ $1 != cibadmin ]]; then echo "$keys keys: $*" && primary=db2; fi; }
       wait_until_idle() { :; }
       wait_for_replicas() { false; }
+      cibadmin() { false; }
       say() { :; }
       primary=db2
       remember_restarted_primaries '  * Restart    redis:0    ( Promoted db2 )  due to resource definition change'

@@ -18,12 +18,12 @@ describe.runIf(canRunClusterTests())(
     let pair: DataPair;
     afterAll(() => pair?.destroy());
 
-    async function applyPlan(parameter = '') {
+    async function applyPlan(parameter = '', suffixOfCommand = '') {
       await pair.installScripts('/root/plan', {
         edit: addWeight,
         yaml: yaml.replace('parameters:', `$&\n      ${parameter}`),
       });
-      return pair.runScript('/root/plan', 'migrate.sh --yes --password-file password');
+      return pair.runScript('/root/plan', `migrate.sh --yes --password-file password ${suffixOfCommand}`);
     }
 
     async function expectMove(event: string, from: NodeName, failure: string, repair: string): Promise<void> {
@@ -88,6 +88,22 @@ describe.runIf(canRunClusterTests())(
       expect(lost).toBe(0);
       await waitUntilProtected(pair, 'db1');
       for (const server of await identifyServers()) expect(earlierServers).not.toContain(server);
+    });
+
+    it('starts the servers at the next run if it is killed while they are stopped', async () => {
+      const killAtStop = `& timeout 120 sh -c 'while pgrep -x redis-server; do sleep 0.1; done'; kill -KILL $!`;
+      const { lost } = await pair.measure('interrupted change', async () => {
+        await applyPlan('', `>/dev/null 2>&1 ${killAtStop}`);
+        await pair.waitOn(
+          'db1',
+          'cibadmin --query | grep redis-restart && ! pgrep -f "bash [m]igrate.sh"',
+          30,
+        );
+        const { status, stdout } = await applyPlan();
+        expect(status, stdout).toBe(0);
+      });
+      expect(lost).toBe(0);
+      await waitUntilProtected(pair, 'db1');
     });
   },
 );
