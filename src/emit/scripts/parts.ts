@@ -179,6 +179,7 @@ const parts: readonly ScriptPart[] = [
   { name: 'edited-files', for: 'shared', in: scriptsThatInspectCluster, when: hasEditableFiles },
   { name: 'protect-edits', for: 'checks', in: ['migrate.sh'], when: hasEditableFiles },
   { name: 'change', for: 'updates', in: ['migrate.sh'] },
+  { name: 'earlier-checkers', for: 'updates', in: ['migrate.sh'] },
   { name: 'cutover', for: 'steps', in: ['migrate.sh'] },
   { name: 'leave-cluster', for: 'rollback', in: ['rollback.sh'] },
   { name: 'write-scripts', for: 'scripts', in: ['migrate.sh'] },

@@ -223,7 +223,6 @@ update_cluster_to_new_plan() {
   remove_vips_from_wrong_nodes_or_nics
   apply_cib_patch next
   run_hook after_update
-  remove_checkers_of_earlier_plan
   remove_ready_attributes
   remove_cutover_constraints
   for node in $leaving_nodes; do
@@ -233,17 +232,6 @@ update_cluster_to_new_plan() {
   mv "$WORK_DIR/planned.xml" "$WORK_DIR/new.xml"
   write_state_file pushed "$(compute_plan_checksum)"
   copy_state_files_to_nodes
-}
-
-# A health checker of LVS that stayed would keep balancing, and keep Keepalived from starting after a rollback.
-remove_checkers_of_earlier_plan() {
-  local node unit=/etc/systemd/system/keepalived-checker.service
-  for node in "${nodes[@]}"; do
-    if [[ " ${plan[balancers]} " == *" $node "* ]] || ! on_node "$node" test -e "$unit"; then continue; fi
-    run on_node "$node" systemctl disable --now "${unit##*/}"
-    run on_node "$node" rm "$unit"
-    run on_node "$node" systemctl daemon-reload
-  done
 }
 
 # An earlier rollback.sh may have left the state of a resource that only this update brings back.

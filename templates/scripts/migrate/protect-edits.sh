@@ -25,19 +25,13 @@ stop_at_edited_files() {
 }
 
 describe_edits() { # PATH MODE [NODE] (the new content comes from standard input)
-  local node content
+  local node content difference
   if [[ $1 != */@(keepalived-checker.conf|kp2pcm-static-network) ]]; then return 0; fi
   content=$(cat)
   for node in ${3:-"${nodes[@]}"}; do
     if ! is_reachable "$node" || ! is_file_edited "$node" "$1"; then continue; fi
-    describe_replacement "$node" "$1" 'has been edited' <<<"$content"
+    if difference=$(diff -U 1 <(on_node "$node" cat "$1") - <<<"$content"); then continue; fi
+    echo "$1 on $node has been edited. This script would remove the lines with -, and add those with +:"
+    sed -E '1,2d; s/(password[[:space:]]).*/\1(hidden)/; s/^/     /' <<<"$difference"
   done
-}
-
-# Prints nothing if the node already has that content.
-describe_replacement() { # NODE PATH PREDICATE (the new content comes from standard input)
-  local difference
-  if difference=$(diff -U 1 <(on_node "$1" cat "$2") -); then return 0; fi
-  echo "$2 on $1 $3. This script would remove the lines with -, and add those with +:"
-  sed -E '1,2d; s/(password[[:space:]]).*/\1(hidden)/; s/^/     /' <<<"$difference"
 }

@@ -47,14 +47,15 @@ node_restore_real_server_weights() { # LINES-OF-IPVSADM
 add_hook place_checks verify_virtual_servers_of_active_nodes
 
 verify_virtual_servers_of_active_nodes() {
-  local node missing services restart="systemctl restart $CHECKER_UNIT"
-  if [[ ${plan[balanced_by]} == ldirectord ]]; then restart='systemctl restart pacemaker'; fi
+  local node missing services restart=
+  # The standby itself restarts ldirectord.
+  if [[ ${plan[balanced_by]} == keepalived ]]; then restart="systemctl restart $CHECKER_UNIT; "; fi
   for node in ${plan[balancers]}; do
     if [[ " ${holders[*]} " != *" $node "* ]] || ! is_reachable "$node"; then continue; fi
     read -ra services <<<"${plan["balances $node"]:-}"
     missing=$(on_node "$node" node_list_missing_virtual_servers "${services[@]}")
     run_check_and_print_ok_or_failure "$node has its virtual servers" \
-      "$node has VIPs, but its kernel lacks $missing. Run there: pcs node standby --wait; $restart; pcs node unstandby" \
+      "$node has VIPs, but its kernel lacks $missing. Run there: pcs node standby --wait; ${restart}pcs node unstandby" \
       test -z "$missing"
   done
 }

@@ -166,23 +166,37 @@ it.each([
 ])('an update with the load balancers %j removes the health checker of %j', (balancers, nodes) => {
   const { output } = simulateDirectors().callScriptFunctions(
     'migrate.sh',
-    `plan[balancers]='${balancers}'; on_node() { :; }; run() { echo "+ $*"; }; remove_checkers_of_earlier_plan`,
+    `plan[balancers]='${balancers}'; on_node() { :; }; run() { echo "+ $*"; }
+    changing=yes; warn_of_removed_checkers; remove_checkers_of_earlier_plan`,
   );
+  expect(output.match(/\S+(?= loses all)/g) ?? []).toEqual(nodes);
   expect([...output.matchAll(/on_node (\S+) systemctl disable --now/g)].map(([, node]) => node)).toEqual(
     nodes,
   );
 });
 
-it('an update shows what it changes in the file of the health checker', () => {
+it('an update shows the servers and weights that it changes, and no line with a password', () => {
   const world = simulateDirectors();
-  world.writeFile('keepalived-checker.conf', 'real_server one\nreal_server two\n');
+  const writeServer = (address, weight) =>
+    `real_server ${address} 80 {\n  weight ${weight}\n  MISC_CHECK {\n misc_path "try --password=Pass${weight}"\n}\n}\n`;
+  const writeFile = (servers) => `virtual_server 192.0.2.90 80 {\n${servers}}\n`;
+  world.writeFile(
+    'keepalived-checker.conf',
+    writeFile(writeServer('10.0.0.1', 1) + writeServer('10.0.0.2', 1)),
+  );
+  world.writeFile('new.conf', writeFile(writeServer('10.0.0.1', 0)));
   const { output } = world.callScriptFunctions(
     'migrate.sh',
     `${reachAll} changing=yes
-    install_plan_files() { install_file "$STUB_WORLD/keepalived-checker.conf" 600 dir1 <<<'real_server one'; }
+    install_plan_files() { install_file "$STUB_WORLD/keepalived-checker.conf" 600 dir1 <"$STUB_WORLD/new.conf"; }
     preview_real_server_changes`,
   );
-  expect(output).toMatch(/on dir1 changes\..*\n +-real_server two\n/s);
+  expect(output.replaceAll('virtual_server 192.0.2.90 80, real_server ', '').match(/\S.*/g)).toEqual([
+    'dir1 loses: 10.0.0.1 80, weight 1',
+    'dir1 loses: 10.0.0.2 80',
+    'dir1 loses: 10.0.0.2 80, weight 1',
+    'dir1 gets: 10.0.0.1 80, weight 0',
+  ]);
 });
 
 it('an interrupted handover disables the health checker where it enables Keepalived again', () => {
