@@ -207,11 +207,18 @@ describe('kp2pcm init', () => {
       expect(parseCompanion(text).services).toMatchObject([{ what: { ganesha: { filesystem } } }]);
   });
 
-  it('does not advise to edit a script that the proposed disk and service replace', () => {
+  it('keeps the order of nested disks below nfs-ganesha', () => {
+    const mounts = 'mount /dev/sdb1 /data; mount /dev/sdc1 /data/more';
+    const input = buildTwoNodeInput([`notify_master "/bin/sh -c '${mounts}; systemctl start nfs-ganesha'"`]);
+    expect(readSuggestedSettings(input)).toMatch(/"\/data".*ganesha:.*"\/data\/more"/s);
+  });
+
+  it('advises to edit a script that mounts a disk only if it has further commands', () => {
     const { text } = initCompanion(
       buildTwoNodeInput([`notify_master "/bin/sh -c 'mount /dev/sdb1 /data; systemctl start smbd'"`]),
     );
     expect(text).toContain('systemd:smbd');
+    expect(text).toContain('(KP381)');
     expect(text).not.toContain('Remove the commands');
   });
 

@@ -23,7 +23,7 @@ import {
   type ReplicationProposal,
 } from './database.ts';
 import { findServicesUsedByScripts, type ServiceUse } from './service-uses.ts';
-import { proposeDiskAndNfsServices, proposeGaneshaService } from './storage.ts';
+import { proposeDiskAndNfsServices, proposeGaneshaService, remarkOnFurtherCommands } from './storage.ts';
 
 const width = 100;
 
@@ -338,7 +338,8 @@ function draftSystemdServiceYaml(
         (filterByRole('started besides').length > 0 && filterByRole('started on disk').length === 0)) &&
         'A notify script that starts this service will still run. Remove the commands that start and stop the service from that script.',
       filterByRole('started on disk').length > 0 &&
-        'The script starts this service after it has mounted the disk, so the cluster must stop it before the disk.',
+        'The script starts this service after it has mounted the disk, so the cluster must stop it before the disk. ' +
+          remarkOnFurtherCommands,
       follows !== undefined &&
         filterByRole('tested with more', 'guessed').length > 0 &&
         'A check requires this service on every node, but the service would run only on the node that holds the VIPs. Remove the check.',

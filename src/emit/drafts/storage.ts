@@ -68,14 +68,18 @@ export function proposeDiskAndNfsServices(
   return [...disks, { name: 'nfs', remarks, lines: [follows, 'nfs:', ...indent(block)] }];
 }
 
+export const remarkOnFurtherCommands =
+  'If the script has further commands, it will still run (KP381). Then remove the commands for the disk and the service from it.';
+
 /** Proposes the entries for the disks of an instance whose script mounts them, and then starts NFS-Ganesha. */
 export function proposeGaneshaService(instance: string, storage: FoundStorage): StorageProposal[] {
-  const [serverDisk = {}, ...disks] = storage.disks;
+  // The server gets the last disk, so that the cluster mounts them in the order of the script.
+  const [serverDisk = {}, disks] = [storage.disks.at(-1), storage.disks.slice(0, -1)];
   return [
     ...proposeDiskAndNfsServices(instance, { ...storage, disks }, false),
     {
       name: 'nfs',
-      remarks: warnAboutExampleMountValues(serverDisk),
+      remarks: [...warnAboutExampleMountValues(serverDisk), remarkOnFurtherCommands],
       lines: [`follows: ${quoteYaml(instance)}`, 'ganesha:', ...indent(draftFilesystemYaml(serverDisk))],
     },
   ];
