@@ -71,7 +71,10 @@ export class CollectedNodes {
   /** Writes the output directory again with the installed package, as the manual does. */
   regenerate(): { name: string; text: string }[] {
     this.installPackage();
-    execFileSync('installed/bin/kp2pcm', ['regenerate', 'out/'], { cwd: this.directory, stdio: 'pipe' });
+    execFileSync(join(this.directory, 'installed/bin/kp2pcm'), ['regenerate', 'out/'], {
+      cwd: this.directory,
+      stdio: 'pipe',
+    });
     return this.readOutput();
   }
 
