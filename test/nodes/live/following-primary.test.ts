@@ -18,12 +18,12 @@ describe.runIf(canRunClusterTests())(
     let pair: DataPair;
     afterAll(() => pair?.destroy());
 
-    async function applyPlan(parameter = '', suffixOfCommand = '') {
+    async function applyPlan(parameter = '') {
       await pair.installScripts('/root/plan', {
         edit: addWeight,
         yaml: yaml.replace('parameters:', `$&\n      ${parameter}`),
       });
-      return pair.runScript('/root/plan', `migrate.sh --yes --password-file password ${suffixOfCommand}`);
+      return pair.runScript('/root/plan', 'migrate.sh --yes --password-file password');
     }
 
     async function expectMove(event: string, from: NodeName, failure: string, repair: string): Promise<void> {
@@ -91,14 +91,11 @@ describe.runIf(canRunClusterTests())(
     });
 
     it('starts the servers at the next run if it is killed while they are stopped', async () => {
-      const killAtStop = `& timeout 120 sh -c 'while pgrep -x redis-server; do sleep 0.1; done'; kill -KILL $!`;
+      const killAtStop = `timeout 120 sh -c 'while pgrep -x redis-server; do sleep 0.1; done'
+        pkill -KILL -xf 'bash migrate.sh --yes.*'`;
       const { lost } = await pair.measure('interrupted change', async () => {
-        await applyPlan('', `>/dev/null 2>&1 ${killAtStop}`);
-        await pair.waitOn(
-          'db1',
-          'cibadmin --query | grep redis-restart && ! pgrep -f "bash [m]igrate.sh"',
-          30,
-        );
+        await Promise.all([applyPlan(), run(pair.nodes, 'db1', killAtStop)]);
+        expect(await run(pair.nodes, 'db1', 'cibadmin --query')).toContain('kp-cutover-redis-restart');
         const { status, stdout } = await applyPlan();
         expect(status, stdout).toBe(0);
       });
