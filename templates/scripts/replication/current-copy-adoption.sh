@@ -78,7 +78,7 @@ stop_restarted_databases() {
   local database id node
   for database in "${!restarted_primary[@]}"; do
     id=kp-cutover-$database-restart node=${restarted_primary[$database]}
-    advice="The servers of $database may be stopped. Run this script again, which starts them."
+    say "The servers of $database stop now. If this script is interrupted, run it again to start them."
     log_description_and_run "stop all servers of $database, with a temporary constraint ($id)" \
       cibadmin --modify --allow-create --scope constraints --xml-text "<constraints>
       <rsc_location id='$id' rsc='$database-clone'><rule id='$id-rule' score='-INFINITY' boolean-op='or'>

@@ -167,7 +167,7 @@ it.each([
   const { output } = simulateDirectors().callScriptFunctions(
     'migrate.sh',
     `plan[balancers]='${balancers}'; on_node() { :; }; run() { echo "+ $*"; }
-    changing=yes; warn_of_removed_checkers; remove_checkers_of_earlier_plan`,
+    changing=yes; remove_checkers_of_earlier_plan`,
   );
   expect(output.match(/\S+(?= loses all)/g) ?? []).toEqual(nodes);
   expect([...output.matchAll(/on_node (\S+) systemctl disable --now/g)].map(([, node]) => node)).toEqual(
