@@ -60,11 +60,13 @@ mark_primaries_in_simulation() {
 remember_restarted_primaries() { # OUTPUT-OF-CRM-SIMULATE
   local database node
   for database in $(list_guarded_databases); do
-    # An interrupted run has left the name of the node in its constraint.
-    node=$(cibadmin --query --xpath "//expression[@id='kp-cutover-$database-restart-primary']" 2>/dev/null |
-      node_read_xml '/<expression / { print value("value") }') || true
-    if [[ -z $node && ${plan["agent $database"]} == *:redis ]] && grep -qE "\* Restart +${database}[: ].*(Promoted|Master)" <<<"$1"; then
-      node=$(list_promoted_nodes "$database-clone" "$this_node")
+    node=$(list_promoted_nodes "$database-clone" "$this_node")
+    if [[ -z $node ]]; then
+      # An interrupted run has left the name of the node in its constraint.
+      node=$(cibadmin --query --xpath "//expression[@id='kp-cutover-$database-restart-primary']" 2>/dev/null |
+        node_read_xml '/<expression / { print value("value") }') || true
+    elif [[ ${plan["agent $database"]} != *:redis ]] || ! grep -qE "\* Restart +${database}[: ].*(Promoted|Master)" <<<"$1"; then
+      continue
     fi
     if [[ -z $node ]]; then continue; fi
     restarted_primary[$database]=$node
@@ -77,7 +79,10 @@ remember_restarted_primaries() { # OUTPUT-OF-CRM-SIMULATE
 stop_restarted_databases() {
   local database id node
   for database in "${!restarted_primary[@]}"; do
-    id=kp-cutover-$database-restart node=${restarted_primary[$database]}
+    # The primary may have moved since the preview.
+    node=$(list_promoted_nodes "$database-clone" "$this_node")
+    id=kp-cutover-$database-restart node=${node:-${restarted_primary[$database]}}
+    restarted_primary[$database]=$node
     say "The servers of $database stop now. If this script is interrupted, run it again to start them."
     log_description_and_run "stop all servers of $database, with a temporary constraint ($id)" \
       cibadmin --modify --allow-create --scope constraints --xml-text "<constraints>
@@ -91,7 +96,8 @@ stop_restarted_databases() {
 choose_restarted_primaries() {
   local database node
   for database in "${!restarted_primary[@]}"; do
-    run cibadmin --delete-all --force --xpath "//rsc_location[@id='kp-cutover-$database-restart']"
+    # The constraint keeps the name of the node until the end of the update.
+    run cibadmin --modify --scope constraints --xml-text "<rule id='kp-cutover-$database-restart-rule' score='0'/>"
     if [[ $dry_run == no ]]; then choose_restarted_primary "$database" "${restarted_primary[$database]}"; fi
   done
   # The final checks require a failover, which is possible only after the replicas have copied the data again.

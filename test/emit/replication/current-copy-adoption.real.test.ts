@@ -44,4 +44,25 @@ describe.skipIf(!requireRoot('namespaces'))('an update that restarts Redis', () 
       '5 keys: attrd_updater --node db2 --name redis-copy --update accepted\n',
     );
   });
+
+  it.each([
+    ['the primary has moved since the preview', 'db1', 'db2'],
+    ['an interrupted run has recorded the primary', '', ''],
+  ])('stops the servers and records db2 if %s', (_, atPreview, atStop) => {
+    const code = `plan['agent redis']=ocf:kp2pcm:redis this_node=db1
+      list_guarded_databases() { echo redis; }
+      list_promoted_nodes() { echo "$primary"; }
+      cibadmin() { echo '<expression id="kp-cutover-redis-restart-primary" value="db2"/>'; }
+      log_description_and_run() { grep -o "'eq' value='[^']*'" <<<"$*"; }
+      wait_until_idle() { :; }
+      say() { :; }
+      primary=${atPreview}
+      remember_restarted_primaries '  * Restart    redis:0    ( Promoted db1 )'
+      primary=${atStop}
+      stop_restarted_databases
+      echo "\${restarted_primary[redis]}"`;
+    expect(runIsolatedScript(getFixturePlan('replicated/redis'), 'migrate.sh', code)).toBe(
+      "'eq' value='db2'\ndb2\n",
+    );
+  });
 });
