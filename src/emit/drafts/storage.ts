@@ -79,7 +79,11 @@ export function proposeGaneshaService(instance: string, storage: FoundStorage): 
     ...proposeDiskAndNfsServices(instance, { ...storage, disks }, false),
     {
       name: 'nfs',
-      remarks: [...warnAboutExampleMountValues(serverDisk), remarkOnFurtherCommands],
+      remarks: [
+        ...warnAboutExampleMountValues(serverDisk),
+        'The server records its clients on this disk. If that is read-only, name a directory on another shared disk with the key state.',
+        remarkOnFurtherCommands,
+      ],
       lines: [`follows: ${quoteYaml(instance)}`, 'ganesha:', ...indent(draftFilesystemYaml(serverDisk))],
     },
   ];
