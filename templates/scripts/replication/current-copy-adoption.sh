@@ -57,6 +57,13 @@ mark_primaries_in_simulation() {
   done
 }
 
+# The ban of an interrupted run has not stopped the primary yet if maintenance mode is on, or if the demotion is slow.
+will_redis_restart() { # DATABASE OUTPUT-OF-CRM-SIMULATE
+  if [[ ${plan["agent $1"]} != *:redis ]]; then return 1; fi
+  grep -qE "\* Restart +$1[: ].*(Promoted|Master)" <<<"$2" ||
+    cibadmin --query --xpath "//rule[@id='kp-cutover-$1-restart-rule'][@score='-INFINITY']" &>/dev/null
+}
+
 remember_restarted_primaries() { # OUTPUT-OF-CRM-SIMULATE
   local database node
   for database in $(list_guarded_databases); do
@@ -65,7 +72,7 @@ remember_restarted_primaries() { # OUTPUT-OF-CRM-SIMULATE
       # An interrupted run has left the name of the node in its constraint.
       node=$(cibadmin --query --xpath "//expression[@id='kp-cutover-$database-restart-primary']" 2>/dev/null |
         node_read_xml '/<expression / { print value("value") }') || true
-    elif [[ ${plan["agent $database"]} != *:redis ]] || ! grep -qE "\* Restart +${database}[: ].*(Promoted|Master)" <<<"$1"; then
+    elif ! will_redis_restart "$database" "$1"; then
       continue
     fi
     if [[ -z $node ]]; then continue; fi
@@ -111,13 +118,16 @@ choose_restarted_primaries() {
 
 # A Redis that has been restarted waits for a person, who has given that answer by confirming the change.
 choose_restarted_primary() { # DATABASE NODE
-  local database=$1 node=$2 contents end=$((SECONDS + 1800))
+  local database=$1 node=$2 contents last end=$((SECONDS + 1800))
   wait_until_idle
   while [[ -z $(list_promoted_nodes "$database-clone" "$this_node") ]] && ((SECONDS < end)); do
     contents=$(list_values_of_node_attribute "$database-contents")
     if [[ -n $(list_nodes_with_stopped_server "$database" "$node") ]]; then break; fi
     # Each server reports when it has loaded its data.
     if [[ -n $node ]] && (($(grep -c . <<<"$contents") >= $(crm_resource --locate --resource "$database" | wc -l))); then
+      # Another copy may have been the primary since an interrupted run recorded this node.
+      last=$(find_last_primary "$database")
+      if [[ ${last:--} != @(-|"$node") ]]; then break; fi
       if [[ $(propose_redis_copy "$node" <<<"$contents") != "$node" ]]; then break; fi
       run attrd_updater --node "$node" --name "$database-copy" --update accepted
       node='' end=$((SECONDS + 60))

@@ -26,6 +26,11 @@ list_guarded_copies() { # DATABASE current|old
   done < <(list_values_of_node_attribute "$1-last-promotion") | xargs
 }
 
+# Prints the node of the latest promotion that any guard knows of, or `-` if they know of none.
+find_last_primary() { # DATABASE
+  list_values_of_node_attribute "$1-last-promotion" | sort -nk 2,2 | awk 'END { print $3 }'
+}
+
 list_nodes_with_stopped_server() { # DATABASE "NODE..."
   local node running
   running=$(crm_resource --locate --resource "$1" 2>/dev/null | xargs) || true
@@ -77,7 +82,7 @@ explain_missing_primaries() {
 
 explain_wait_for_current_copy() { # DATABASE "OLD-NODE..." "CURRENT-NODE..." "NODE-WITH-STOPPED-SERVER..."
   local last reason first='' risk='If that is impossible, you can promote an old copy, and LOSE the writes that it lacks.'
-  last=$(list_values_of_node_attribute "$1-last-promotion" | sort -nk 2,2 | awk 'END { print $3 }')
+  last=$(find_last_primary "$1")
   if [[ -n $3 ]]; then
     # Redis would overwrite a current copy that still runs, and pgsqlms would refuse to promote an older one beside it.
     first="pcs node standby $3 --wait && "

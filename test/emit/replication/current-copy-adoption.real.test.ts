@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
-import { requireRoot } from '../../require-tool.ts';
+import { requireRoot, requireTool } from '../../require-tool.ts';
 import { runIsolatedScript } from '../isolated-script.ts';
 
 /** Only the update and the marking keep their code. All other functions of the script do nothing. */
@@ -25,31 +25,66 @@ describe.skipIf(!requireRoot('namespaces'))('an update that adds the guard', () 
   });
 });
 
-describe.skipIf(!requireRoot('namespaces'))('an update that restarts Redis', () => {
-  it('chooses the last primary again, unless that has come back empty', () => {
-    const code = `plan['agent redis']=ocf:kp2pcm:redis this_node=db1
+describe.skipIf(!requireRoot('namespaces') || !requireTool('cibadmin'))(
+  'an update that restarts Redis',
+  () => {
+    it.each([
+      { situation: 'it has its data', keys: 5, lastPrimary: 'db2', isChosen: true },
+      { situation: 'no guard has seen a primary yet', keys: 5, lastPrimary: '-', isChosen: true },
+      { situation: 'it has come back empty', keys: 0, lastPrimary: 'db2', isChosen: false },
+      { situation: 'another copy has been promoted since', keys: 5, lastPrimary: 'db1', isChosen: false },
+    ])('chooses the recorded primary again if $situation: $isChosen', ({ keys, lastPrimary, isChosen }) => {
+      const code = `plan['agent redis']=ocf:kp2pcm:redis this_node=db1
       list_guarded_databases() { echo redis; }
       list_promoted_nodes() { echo "$primary"; }
-      list_values_of_node_attribute() { echo 'db1 5 0 1000' && echo "db2 $keys 0 1000"; }
+      list_values_of_node_attribute() {
+        if [[ $1 == redis-contents ]]; then printf '%s\\n' 'db1 5 0 1000' 'db2 ${keys} 0 1000'; else echo 'db1 7 ${lastPrimary}'; fi
+      }
       crm_resource() { printf 'resource redis is running on: %s\\n' db1 db2; }
-      run() { if [[ $1 != cibadmin ]]; then echo "$keys keys: $*" && primary=db2; fi; }
+      run() { if [[ $1 != cibadmin ]]; then echo "$*" && primary=db2; fi; }
       wait_until_idle() { :; }
       wait_for_replicas() { false; }
       cibadmin() { false; }
       say() { :; }
       primary=db2
       remember_restarted_primaries '  * Restart    redis:0    ( Promoted db2 )  due to resource definition change'
-      for keys in 0 5; do primary=; choose_restarted_primaries; done`;
-    expect(runIsolatedScript(getFixturePlan('replicated/redis'), 'migrate.sh', code)).toBe(
-      '5 keys: attrd_updater --node db2 --name redis-copy --update accepted\n',
-    );
-  });
+      primary=
+      choose_restarted_primaries`;
+      expect(runIsolatedScript(getFixturePlan('replicated/redis'), 'migrate.sh', code)).toBe(
+        isChosen ? 'attrd_updater --node db2 --name redis-copy --update accepted\n' : '',
+      );
+    });
 
-  it.each([
-    ['the primary has moved since the preview', 'db1', 'db2'],
-    ['an interrupted run has recorded the primary', '', ''],
-  ])('stops the servers and records db2 if %s', (_, atPreview, atStop) => {
-    const code = `plan['agent redis']=ocf:kp2pcm:redis this_node=db1
+    it.each([
+      ['-INFINITY', 'db2'],
+      ['0', 'none'],
+    ])(
+      'finds a running primary beside the score %s of an interrupted run, and restarts %s',
+      (score, node) => {
+        const code = `plan['agent redis']=ocf:kp2pcm:redis this_node=db1
+      export CIB_file=$(mktemp)
+      cibadmin --empty >"$CIB_file"
+      cibadmin --create --scope resources --xml-text '<clone id="redis-clone"><primitive id="redis" class="systemd" type="redis"/></clone>'
+      list_guarded_databases() { echo redis; }
+      list_promoted_nodes() { echo db2; }
+      log_description_and_run() { "\${@:2}"; }
+      wait_until_idle() { :; }
+      say() { :; }
+      restarted_primary=([redis]=db2)
+      stop_restarted_databases
+      cibadmin --modify --scope constraints --xml-text '<rule id="kp-cutover-redis-restart-rule" score="${score}"/>'
+      restarted_primary=()
+      remember_restarted_primaries 'In maintenance mode, the simulation has no actions.'
+      echo "\${restarted_primary[redis]:-none}"`;
+        expect(runIsolatedScript(getFixturePlan('replicated/redis'), 'migrate.sh', code)).toBe(`${node}\n`);
+      },
+    );
+
+    it.each([
+      ['the primary has moved since the preview', 'db1', 'db2'],
+      ['an interrupted run has recorded the primary', '', ''],
+    ])('stops the servers and records db2 if %s', (_, atPreview, atStop) => {
+      const code = `plan['agent redis']=ocf:kp2pcm:redis this_node=db1
       list_guarded_databases() { echo redis; }
       list_promoted_nodes() { echo "$primary"; }
       cibadmin() { echo '<expression id="kp-cutover-redis-restart-primary" value="db2"/>'; }
@@ -61,8 +96,9 @@ describe.skipIf(!requireRoot('namespaces'))('an update that restarts Redis', () 
       primary=${atStop}
       stop_restarted_databases
       echo "\${restarted_primary[redis]}"`;
-    expect(runIsolatedScript(getFixturePlan('replicated/redis'), 'migrate.sh', code)).toBe(
-      "'eq' value='db2'\ndb2\n",
-    );
-  });
-});
+      expect(runIsolatedScript(getFixturePlan('replicated/redis'), 'migrate.sh', code)).toBe(
+        "'eq' value='db2'\ndb2\n",
+      );
+    });
+  },
+);
