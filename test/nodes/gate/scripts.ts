@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { formatVersionWithChecksum, thisBuild } from '../../../src/emit/build-identity.ts';
 import { readProjectFiles } from '../../project-files.ts';
 import { CollectedNodes } from '../services/migration.ts';
 import { type Form, getOwnAddress, listKeepalivedFiles, listNodes } from './forms.ts';
@@ -42,11 +43,21 @@ export const regenerateForm = (form: Form, release?: string): Files =>
     return collected.regenerate();
   });
 
+/** Removes the version and the checksums from the comments. These change even with the templates of other plans. */
+export const omitBuildIdentity = (script: string): string =>
+  script
+    .replace(/^#.*/gm, (comment) => comment.replace(formatVersionWithChecksum(thisBuild), ''))
+    .replace(/^# The code is unedited if this command prints [0-9a-f]+:$/gm, '#');
+
 /** Returns a checksum of all that the result of a form depends on: its scripts, the gate and the test nodes. */
 export function identifyForm(form: Form): string {
   const gate = ['test/nodes/gate', 'test/nodes/harness', 'src/cli/nodes'].flatMap((directory) =>
     ['.ts', '.sh', '.py'].flatMap((suffix) => readProjectFiles(directory, suffix)),
   );
-  const inputs = [translateForm(form, process.env['KP2PCM_RELEASE']), gate, process.env['KP2PCM_SUITE']];
+  const scripts = translateForm(form, process.env['KP2PCM_RELEASE']).map(({ name, text }) => ({
+    name,
+    text: omitBuildIdentity(text),
+  }));
+  const inputs = [scripts, gate, process.env['KP2PCM_SUITE']];
   return `scripts ${createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 8)}`;
 }

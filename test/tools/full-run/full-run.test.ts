@@ -3,6 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
+import { thisBuild } from '../../../src/emit/build-identity.ts';
+import { forms } from '../../nodes/gate/forms.ts';
+import { omitBuildIdentity, translateForm } from '../../nodes/gate/scripts.ts';
 import { runsInCi } from '../../nodes/live/in-ci.ts';
 import { readProjectFiles } from '../../project-files.ts';
 import { listParts, selectShard } from './parts.ts';
@@ -74,6 +77,17 @@ it('a result of the gate outlasts a commit, but not a change of its scripts', ()
   openResults(directory, 'one', [withScripts('old')]).run(withScripts('old'));
   const later = openResults(directory, 'two', []);
   expect(['old', 'new'].map((scripts) => later.hasPassed(withScripts(scripts)))).toEqual([true, false]);
+});
+
+it('the checksum of a form disregards the comments that identify the build, and no code', () => {
+  const listCode = (text) => text.split('\n').filter((line) => !line.startsWith('#'));
+  for (const { text } of [forms.default, forms.plain].flatMap((form) => translateForm(form))) {
+    const rest = omitBuildIdentity(text);
+    expect(text).toContain(thisBuild.scriptCode);
+    expect(rest).not.toContain(thisBuild.scriptCode);
+    expect(rest).not.toContain('The code is unedited');
+    expect(listCode(rest)).toEqual(listCode(text));
+  }
 });
 
 it('the page marks a part that has failed and passed with the same sources, until these change', () => {
