@@ -22,9 +22,9 @@ import type {
 import { listUntestedSystems } from '../plan/tested-systems.ts';
 import type { TranslateOptions } from '../plan/translate-options.ts';
 import { prepareMembersForFailures } from './addresses/failing-members.ts';
+import { monitorUrgentVipsOften } from './addresses/frequent-monitors.ts';
 import { setAllowMigrateOnGroupMembers } from './addresses/migration.ts';
 import { linkBeforeVip } from './addresses/missing-interface.ts';
-import { monitorVipsOnUntrackedLinksOften } from './addresses/untracked-links.ts';
 import { mergeVipsIntoSharedResources } from './addresses/virtual-address.ts';
 import { reportValuesNotStorableInCib } from './carried-values.ts';
 import { computeKeepalivedFailoverMs } from './cluster-settings/failure-detection.ts';
@@ -158,7 +158,7 @@ export function buildPlan(
   const ruleResults = [...firstStage, ...secondStage];
   const placed = makeFailuresOutlastTransitions(
     prepareMembersForFailures(
-      monitorVipsOnUntrackedLinksOften(assemblePlan(context, ruleResults, readerLines.flat(), offers)),
+      monitorUrgentVipsOften(assemblePlan(context, ruleResults, readerLines.flat(), offers)),
     ),
     companion,
   );

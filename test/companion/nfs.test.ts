@@ -5,6 +5,7 @@ import { parseExports } from '../../src/keepalived/services/storage-files.ts';
 import type { TranslateInput } from '../../src/pipeline/input-and-result.ts';
 import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
+import { getFixturePlan } from '../docs/fixture-plans.ts';
 import { buildTranslateInputForFixture, cases } from '../fixtures.ts';
 import { createMemoryTree, listDiagnosticCodes } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
@@ -205,6 +206,15 @@ describe('kp2pcm init', () => {
     const filesystem = { device: '/dev/sdb1', directory: '/data', type: 'ext4' };
     for (const text of [readSuggestedSettings(input), example])
       expect(parseCompanion(text).services).toMatchObject([{ what: { ganesha: { filesystem } } }]);
+  });
+
+  it.each([
+    ['companion/ganesha', '2s'],
+    ['replicated/drbd-nfs', '10s'],
+  ])('monitors the VIP of %s every %s, so that no lease of a client ends without it', (name, interval) => {
+    const { addresses, primitive } = getResourceLookupTables(getFixturePlan(name));
+    const intervals = addresses.map(({ resource }) => primitive(resource).operations[0].options.interval);
+    expect(intervals).toEqual([interval]);
   });
 
   it('keeps the order of nested disks below nfs-ganesha', () => {

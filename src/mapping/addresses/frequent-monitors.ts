@@ -1,19 +1,22 @@
-// Makes Pacemaker notice a deleted interface soon, even if no link monitor moves the group for that interface.
+// Makes Pacemaker notice a missing VIP soon, where the usual 10 s would do harm.
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Fate, PlanBody, Primitive } from '../../plan/plan.ts';
+import { ganeshaAgent } from '../services/service-resources.ts';
 import { ipAddr2Agent } from './address-agent.ts';
 import { defaultArpCount } from './announcement.ts';
 
-/** The first monitor after the deletion marks the node, and the group then leaves it. */
 const intervalS = 2;
 
 /**
- * Shortens the monitor interval of the first IPaddr2 resource on each interface that its group does not track, as with
- * dont_track_primary. A deleted interface takes its VIPs along, so that monitor fails.
+ * Shortens the monitor interval of a group's first IPaddr2 resource on an interface, in two cases:
+ * - The group does not track the interface, as with dont_track_primary. A deleted interface takes its VIPs along. The
+ *   first monitor after the deletion marks the node, and the group then leaves it.
+ * - The group has nfs-ganesha. While the VIP is missing, as after a restart of the network, the server runs but its
+ *   clients cannot renew their leases. It forgets their locks when a lease ends, and the advised lease is 10 s.
  */
-export function monitorVipsOnUntrackedLinksOften(plan: PlanBody): PlanBody {
-  const vips = findFirstVipsOnUntrackedLinks(plan);
+export function monitorUrgentVipsOften(plan: PlanBody): PlanBody {
+  const vips = findUrgentVips(plan);
   if (vips.length === 0) return plan;
   const resources = new Map(vips.map((vip) => [vip.id, shortenInterval(vip)]));
   return {
@@ -25,8 +28,8 @@ export function monitorVipsOnUntrackedLinksOften(plan: PlanBody): PlanBody {
   };
 }
 
-function findFirstVipsOnUntrackedLinks(plan: PlanBody): Primitive[] {
-  const { primitives, primitive, locations } = getResourceLookupTables(plan);
+function findUrgentVips(plan: PlanBody): Primitive[] {
+  const { primitives, primitive, locations, byId } = getResourceLookupTables(plan);
   const linkByAttribute = new Map(
     primitives.map(({ attributes }) => [attributes['name'], attributes['interface']]),
   );
@@ -34,9 +37,13 @@ function findFirstVipsOnUntrackedLinks(plan: PlanBody): Primitive[] {
     const tracked = (locations.get(group) ?? []).flatMap((rule) =>
       rule.kind === 'rule' && rule.score === '-INFINITY' ? (linkByAttribute.get(rule.attribute) ?? []) : [],
     );
+    const home = byId.get(group);
+    const hasLeases =
+      home?.kind === 'group' && home.members.some((id) => primitive(id)?.agent === ganeshaAgent);
+    const isUrgent = (link: string): boolean => link !== 'lo' && (hasLeases || !tracked.includes(link));
     const candidates = addresses.flatMap(({ resource, interfaces }) => {
       const vip = primitive(resource);
-      const links = Object.values(interfaces).filter((link) => link !== 'lo' && !tracked.includes(link));
+      const links = Object.values(interfaces).filter(isUrgent);
       return vip?.agent === ipAddr2Agent && !canRefreshOutlastStart(vip)
         ? links.map((link) => ({ link, vip }))
         : [];
@@ -59,8 +66,8 @@ function explainFrequentAnnouncements(outcome: Fate): Fate {
   if (!outcome.path.includes('garp_master_') || !outcome.reason.includes('(arp_count_refresh)'))
     return outcome;
   const addition =
-    `On an interface that is not tracked, the first VIP is monitored and announced every ${intervalS} s, ` +
-    'so that Pacemaker soon notices if the interface is deleted. The additional announcements do no harm.';
+    `With nfs-ganesha, or on an interface that is not tracked, the first VIP is monitored and announced every ${intervalS} s, ` +
+    'so that Pacemaker soon notices if it is gone. The additional announcements do no harm.';
   return { ...outcome, reason: `${outcome.reason} ${addition}` };
 }
 
