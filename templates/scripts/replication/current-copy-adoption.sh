@@ -7,7 +7,7 @@ add_hook after_update_simulation remember_restarted_primaries
 add_hook before_update stop_restarted_databases
 add_hook after_update choose_restarted_primaries
 
-declare -A restarted_primary=()
+declare -A restarted_primary=() primary_at_stop=()
 
 # An update leaves the marks of a running guard alone.
 list_databases_to_mark() {
@@ -59,8 +59,16 @@ mark_primaries_in_simulation() {
 
 # The ban of an interrupted run has not stopped the primary yet if maintenance mode is on, or if the demotion is slow.
 will_redis_restart() { # DATABASE OUTPUT-OF-CRM-SIMULATE
+  local actions=$2 copy
   if [[ ${plan["agent $1"]} != *:redis ]]; then return 1; fi
-  grep -qE "\* Restart +$1[: ].*(Promoted|Master)" <<<"$2" ||
+  # An interrupted run can leave maintenance mode on. Pacemaker then plans the restart only when the update ends it.
+  if is_in_maintenance_mode; then
+    copy=$scratch/without-maintenance.xml
+    cp "$scratch/first.xml" "$copy"
+    CIB_file=$copy crm_attribute --type crm_config --name maintenance-mode --update false
+    actions=$(crm_simulate --simulate --xml-file "$copy")
+  fi
+  grep -qE "\* Restart +$1[: ].*(Promoted|Master)" <<<"$actions" ||
     cibadmin --query --xpath "//rule[@id='kp-cutover-$1-restart-rule'][@score='-INFINITY']" &>/dev/null
 }
 
@@ -88,6 +96,7 @@ stop_restarted_databases() {
   for database in "${!restarted_primary[@]}"; do
     # The primary may have moved since the preview.
     node=$(list_promoted_nodes "$database-clone" "$this_node")
+    primary_at_stop[$database]=$node
     id=kp-cutover-$database-restart node=${node:-${restarted_primary[$database]}}
     restarted_primary[$database]=$node
     say "The servers of $database stop now. If this script is interrupted, run it again to start them."
@@ -125,8 +134,9 @@ choose_restarted_primary() { # DATABASE NODE
     if [[ -n $(list_nodes_with_stopped_server "$database" "$node") ]]; then break; fi
     # Each server reports when it has loaded its data.
     if [[ -n $node ]] && (($(grep -c . <<<"$contents") >= $(crm_resource --locate --resource "$database" | wc -l))); then
-      # Another copy may have been the primary since an interrupted run recorded this node.
-      last=$(find_last_primary "$database")
+      # Another copy may have been the primary since an interrupted run recorded this node. But if this run has stopped
+      # the primary, it knows better than the guards, which see a promotion only at their next monitor.
+      last=${primary_at_stop[$database]:-$(find_last_primary "$database")}
       if [[ ${last:--} != @(-|"$node") ]]; then break; fi
       if [[ $(propose_redis_copy "$node" <<<"$contents") != "$node" ]]; then break; fi
       run attrd_updater --node "$node" --name "$database-copy" --update accepted

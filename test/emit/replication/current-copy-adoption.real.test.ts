@@ -33,7 +33,15 @@ describe.skipIf(!requireRoot('namespaces') || !requireTool('cibadmin'))(
       { situation: 'no guard has seen a primary yet', keys: 5, lastPrimary: '-', isChosen: true },
       { situation: 'it has come back empty', keys: 0, lastPrimary: 'db2', isChosen: false },
       { situation: 'another copy has been promoted since', keys: 5, lastPrimary: 'db1', isChosen: false },
-    ])('chooses the recorded primary again if $situation: $isChosen', ({ keys, lastPrimary, isChosen }) => {
+      {
+        situation: 'it was the primary at the stop, and no guard has seen its promotion',
+        keys: 5,
+        lastPrimary: 'db1',
+        primaryAtStop: 'db2',
+        isChosen: true,
+      },
+    ])('chooses the recorded primary again if $situation: $isChosen', (row) => {
+      const { keys, lastPrimary, primaryAtStop = '', isChosen } = row;
       const code = `plan['agent redis']=ocf:kp2pcm:redis this_node=db1
       list_guarded_databases() { echo redis; }
       list_promoted_nodes() { echo "$primary"; }
@@ -46,8 +54,12 @@ describe.skipIf(!requireRoot('namespaces') || !requireTool('cibadmin'))(
       wait_for_replicas() { false; }
       cibadmin() { false; }
       say() { :; }
+      log_description_and_run() { :; }
+      is_in_maintenance_mode() { false; }
       primary=db2
       remember_restarted_primaries '  * Restart    redis:0    ( Promoted db2 )  due to resource definition change'
+      primary=${primaryAtStop}
+      stop_restarted_databases
       primary=
       choose_restarted_primaries`;
       expect(runIsolatedScript(getFixturePlan('replicated/redis'), 'migrate.sh', code)).toBe(
@@ -79,6 +91,32 @@ describe.skipIf(!requireRoot('namespaces') || !requireTool('cibadmin'))(
         expect(runIsolatedScript(getFixturePlan('replicated/redis'), 'migrate.sh', code)).toBe(`${node}\n`);
       },
     );
+
+    it.each([
+      ['6380', 'db1'],
+      ['6379', 'none'],
+    ])('finds maintenance mode without a ban, and for the port %s restarts %s', (port, node) => {
+      const code = `plan['agent redis']=ocf:kp2pcm:redis this_node=db1 scratch=$folder
+      export CIB_file=$scratch/first.xml
+      cibadmin --empty >"$CIB_file"
+      crm_attribute --type crm_config --name stonith-enabled --update false
+      cibadmin --create --scope resources --xml-text '<clone id="redis-clone">
+        <meta_attributes id="meta"><nvpair id="promotable" name="promotable" value="true"/></meta_attributes>
+        <primitive id="redis" class="ocf" provider="pacemaker" type="Stateful">
+        <instance_attributes id="parameters"><nvpair id="port" name="port" value="6379"/></instance_attributes>
+        </primitive></clone>'
+      crm_simulate --simulate --quorum true --node-up db1 --xml-file "$CIB_file" --save-output "$CIB_file" >/dev/null
+      crm_attribute --node db1 --name master-redis --update 1000 --lifetime reboot
+      crm_simulate --simulate --xml-file "$CIB_file" --save-output "$CIB_file" >/dev/null
+      crm_attribute --type crm_config --name maintenance-mode --update true
+      cibadmin --modify --scope resources --xml-text '<nvpair id="port" value="${port}"/>'
+      list_guarded_databases() { echo redis; }
+      list_promoted_nodes() { echo db1; }
+      say() { :; }
+      remember_restarted_primaries "$(crm_simulate --simulate --xml-file "$CIB_file")"
+      echo "\${restarted_primary[redis]:-none}"`;
+      expect(runIsolatedScript(getFixturePlan('replicated/redis'), 'migrate.sh', code)).toBe(`${node}\n`);
+    });
 
     it.each([
       ['the primary has moved since the preview', 'db1', 'db2'],
