@@ -9,6 +9,7 @@ import { agentProfiles } from '../../../src/plan/plan.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
 import { describeMissingRequirement } from '../harness/require-cluster.ts';
 import { isUserModeLinux } from '../harness/test-programs.ts';
+import { measureFailedChecks } from './checks.ts';
 import type { EventRow, MeasurementOptions, RowReporter } from './event-row.ts';
 import { measureDefaultPacemakerFailover } from './failover.ts';
 import { compareIdleCpuUsage } from './idle.ts';
@@ -33,6 +34,10 @@ type Trial = readonly [
 
 const parts: Readonly<Record<string, readonly Trial[]>> = {
   profiles: [[2, compareAgentProfiles]],
+  checks: [
+    [2, measureFailedChecks],
+    [3, measureFailedChecks],
+  ],
   shapes: Object.entries(topologies).map(([name, { nodes }]) => [
     nodes.length,
     (cluster, report) => measureTopology(cluster, name, report),

@@ -12,6 +12,7 @@ export const publishedTables: Readonly<Record<string, (rows: readonly EventRow[]
       ['Keepalived', 'standard', 'fast'].map((side) => [side, side, formatDowntimeOrCpuTime]),
     ),
   advised: renderServiceTable,
+  checks: renderCheckTable,
 };
 
 /** Returns the text of docs/reference/measured.md with its tables regenerated from the results of `npm run tool -- cluster:prove`. */
@@ -43,6 +44,19 @@ function renderServiceTable(rows: readonly EventRow[]): string {
   ]);
   lines.sort(([one], [other]) => Number(one === repairs) - Number(other === repairs));
   return renderMarkdownTable(['Event', ...clusters], lines);
+}
+
+/** Renders the failover times after a failed check, with one column for each pair and system. */
+function renderCheckTable(rows: readonly EventRow[]): string {
+  const clusters = [...new Set(rows.map(({ cluster }) => cluster))];
+  const lines = [...groupByKey(rows, ({ event }) => event)].map(([event, eventRows]) => [
+    event,
+    ...clusters.map((name) => {
+      const afterMs = eventRows.find(({ cluster }) => cluster === name)?.afterMs;
+      return afterMs === undefined ? '–' : formatSeconds(afterMs);
+    }),
+  ]);
+  return renderMarkdownTable(['Check', ...clusters], lines);
 }
 
 type Column = readonly [head: string, side: string, said: (row: EventRow) => string];
