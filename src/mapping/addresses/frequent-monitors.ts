@@ -2,7 +2,7 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Fate, PlanBody, Primitive } from '../../plan/plan.ts';
-import { ganeshaAgent } from '../services/service-resources.ts';
+import { ganeshaAgent } from '../model/placed-service.ts';
 import { ipAddr2Agent } from './address-agent.ts';
 import { defaultArpCount } from './announcement.ts';
 

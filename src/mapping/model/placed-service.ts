@@ -8,6 +8,8 @@ import { pacemakerFindings } from '../findings.ts';
 import type { MovingGroup } from './moving-group.ts';
 import { findResourceGroupByVrrpName, findResourceGroupsNeedingService } from './named-groups.ts';
 
+export const ganeshaAgent = 'systemd:nfs-ganesha';
+
 function listSystemdUnitsOfService({ what }: Service): string[] {
   if (what.kind === 'filesystem') return [];
   const names = { nfs: 'nfsserver', ganesha: 'nfs-ganesha', nginx: 'nginx' };
