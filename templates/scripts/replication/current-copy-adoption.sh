@@ -138,6 +138,8 @@ choose_restarted_primary() { # DATABASE NODE
       # the primary, it knows better than the guards, which see a promotion only at their next monitor.
       last=${primary_at_stop[$database]:-$(find_last_primary "$database")}
       if [[ ${last:--} != @(-|"$node") ]]; then break; fi
+      # A resync rewrites the append-only file of a replica, so its time says nothing against a known primary.
+      if [[ $last == "$node" ]]; then contents=$(cut -d ' ' -f 1-3 <<<"$contents"); fi
       if [[ $(propose_redis_copy "$node" <<<"$contents") != "$node" ]]; then break; fi
       run attrd_updater --node "$node" --name "$database-copy" --update accepted
       node='' end=$((SECONDS + 60))

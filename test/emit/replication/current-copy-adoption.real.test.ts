@@ -40,13 +40,15 @@ describe.skipIf(!requireRoot('namespaces') || !requireTool('cibadmin'))(
         primaryAtStop: 'db2',
         isChosen: true,
       },
+      { situation: 'its replica has a newer file', keys: 5, time: 900, lastPrimary: 'db2', isChosen: true },
+      { situation: 'only the newer file is known', keys: 5, time: 900, lastPrimary: '-', isChosen: false },
     ])('chooses the recorded primary again if $situation: $isChosen', (row) => {
-      const { keys, lastPrimary, primaryAtStop = '', isChosen } = row;
+      const { keys, time = 1000, lastPrimary, primaryAtStop = '', isChosen } = row;
       const code = `plan['agent redis']=ocf:kp2pcm:redis this_node=db1
       list_guarded_databases() { echo redis; }
       list_promoted_nodes() { echo "$primary"; }
       list_values_of_node_attribute() {
-        if [[ $1 == redis-contents ]]; then printf '%s\\n' 'db1 5 0 1000' 'db2 ${keys} 0 1000'; else echo 'db1 7 ${lastPrimary}'; fi
+        if [[ $1 == redis-contents ]]; then printf '%s\\n' 'db1 5 0 1000' 'db2 ${keys} 0 ${time}'; else echo 'db1 7 ${lastPrimary}'; fi
       }
       crm_resource() { printf 'resource redis is running on: %s\\n' db1 db2; }
       run() { if [[ $1 != cibadmin ]]; then echo "$*" && primary=db2; fi; }

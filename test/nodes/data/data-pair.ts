@@ -68,16 +68,20 @@ export class DataPair {
     this.#next = { from: 0, beganMs: Date.now() };
   }
 
+  stopClients(): void {
+    this.#writers?.stop();
+  }
+
   /** Stops the clients, and leaves the nodes up. */
   async keepRunning(): Promise<void> {
-    this.#writers?.stop();
+    this.stopClients();
     await this.nodes.network.keepRunning();
     // The clients would otherwise print their last write into a closed pipe.
     await pause(1000);
   }
 
   async destroy(): Promise<void> {
-    this.#writers?.stop();
+    this.stopClients();
     await this.nodes.network.destroy();
   }
 

@@ -102,5 +102,18 @@ describe.runIf(canRunClusterTests())(
       expect(lost).toBe(0);
       await waitUntilProtected(pair, 'db1');
     });
+
+    it('keeps the primary of an idle database whose replica has a newer append-only file', async () => {
+      pair.stopClients();
+      // A resync also rewrites that file. The scripts disregard a difference of up to 5 s.
+      await pair.waitOn('db1', '! find /var/lib/redis -name "*.aof" -newermt "8 seconds ago" | grep .', 30);
+      await run(pair.nodes, 'db2', 'redis-cli bgrewriteaof');
+      const keys = await run(pair.nodes, 'db1', 'redis-cli dbsize');
+      const { status, stdout } = await applyPlan('port: 6379');
+      expect(status, stdout).toBe(0);
+      await run(pair.nodes, 'db1', redis.isPrimary);
+      expect(await run(pair.nodes, 'db1', 'redis-cli dbsize')).toBe(keys);
+      expect(await pair.findHolders()).toEqual(['db1']);
+    });
   },
 );
