@@ -66,8 +66,14 @@ async function restrictAccess(cluster: LiveCluster, node: string): Promise<void>
   );
 }
 
-/** The libraries stay, so that an installation takes seconds. A new account hacluster has no password. */
-const removeClusterPackages = `systemctl kill --signal=SIGKILL pacemaker corosync pcsd || true
+/**
+ * The libraries stay, so that an installation takes seconds. A new account hacluster has no password.
+ * The daemons are killed, because a clean stop waits 20 s for an election. The stop jobs come first, so that systemd
+ * does not restart them. If dpkg stopped Pacemaker just after such a restart, the controller could miss the signal, and
+ * the stop would hang for 30 minutes.
+ */
+const removeClusterPackages = `systemctl stop --no-block pacemaker corosync pcsd
+  systemctl kill --signal=SIGKILL pacemaker corosync pcsd || true
   DEBIAN_FRONTEND=noninteractive dpkg --purge --force-depends pacemaker pacemaker-cli-utils corosync pcs resource-agents
   rm -rf /etc/corosync /var/lib/pcsd /var/lib/pacemaker/cib/*
   usermod --password '!' hacluster; systemctl reset-failed
