@@ -20,8 +20,11 @@ const crashLoop = {
   repair: run('rm /run/api.broken; until systemctl is-active api; do sleep 0.5; done'),
 };
 
-/** The command of docs/guide/services.md. Pacemaker can count a start as failed if a cleanup interrupts it. */
-const cleanUp = 'crm_resource --wait --timeout=120; pcs resource cleanup';
+/**
+ * The command of docs/guide/services.md. Pacemaker can count a start as failed if a cleanup interrupts it. As in an
+ * administrator's shell, the cleanup also runs after the wait has timed out, which is a known fault with Pacemaker 3.0.
+ */
+const cleanUp = 'set +e; crm_resource --wait --timeout=120; pcs resource cleanup';
 
 const leaveSlowly = inTurn(run(`touch ${slowStopFile}`), takeNodeOut);
 const printTroubledStops = "crm_mon -1 | grep -E 'pool.*Stopping|pool.stop' || :";
