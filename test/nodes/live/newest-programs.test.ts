@@ -128,7 +128,12 @@ describe.skipIf(!canRunClusterTests())('a pair with Debian sid, uutils and sudo-
     await cluster.run('lb1', 'systemctl stop nginx');
     await waitForVipsOnNodes(cluster, new Map([[vip, 'lb2']]), 120);
     const failoverMs = Date.now() - beganMs;
-    const state = await cluster.run('lb2', 'systemctl show -P ActiveState idle; pacemakerd --version');
+    // After the timeout, Pacemaker stops the unit and starts it together with the VIP. In between, its state is "failed".
+    const state = await cluster.run(
+      'lb2',
+      `timeout 10 sh -c 'while systemctl -q is-failed idle; do sleep 0.1; done' || :
+      systemctl show -P ActiveState idle; pacemakerd --version`,
+    );
     process.stdout.write(`The failover has taken ${failoverMs} ms. ${state}`);
     await endHangingRestart(cluster, 'lb2', 'idle');
     await cluster.run('lb1', 'systemctl start nginx; pcs resource delete idle');
