@@ -128,17 +128,20 @@ describe.skipIf(!canRunClusterTests())('a pair with Debian sid, uutils and sudo-
     await cluster.run('lb1', 'systemctl stop nginx');
     await waitForVipsOnNodes(cluster, new Map([[vip, 'lb2']]), 120);
     const failoverMs = Date.now() - beganMs;
-    // After the timeout, Pacemaker stops the unit and starts it together with the VIP. In between, its state is "failed".
-    const state = await cluster.run(
+    // After the timeout, Pacemaker stops the unit and starts it again while the VIP moves.
+    const states = await cluster.run(
       'lb2',
-      `timeout 10 sh -c 'while systemctl -q is-failed idle; do sleep 0.1; done' || :
-      systemctl show -P ActiveState idle; pacemakerd --version`,
+      `for _ in $(seq 100); do
+        state=$(systemctl show -P ActiveState idle); echo "$state"
+        if [ "$state" = activating ]; then break; fi
+        sleep 0.1
+      done | uniq; pacemakerd --version`,
     );
-    process.stdout.write(`The failover has taken ${failoverMs} ms. ${state}`);
+    process.stdout.write(`The failover has taken ${failoverMs} ms. ${states}`);
     await endHangingRestart(cluster, 'lb2', 'idle');
     await cluster.run('lb1', 'systemctl start nginx; pcs resource delete idle');
     await waitForMaster('lb1');
-    expect(state).toMatch(/^activating/);
+    expect(states).toMatch(/^activating$/m);
     expect(failoverMs).toBeLessThan(30_000);
   });
 
