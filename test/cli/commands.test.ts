@@ -50,6 +50,13 @@ describe('kp2pcm -o', () => {
 });
 
 describe('kp2pcm --check -o', () => {
+  test('exits with 2 and KP408 if the output directory is a file', async () => {
+    write({ ...pair, file: '' });
+    const { exitCode, stderr } = await kp2pcm(['--check', '-o', 'file', 'lb1.conf', 'lb2.conf']);
+    expect(stderr).toContain("error[KP408]: the directory 'file' cannot be read");
+    expect(exitCode).toBe(2);
+  });
+
   const check = () => kp2pcm(['--check', '-o', 'migration', 'lb1.conf', 'lb2.conf']);
 
   test('exits with 0 and prints nothing if the output directory is up to date', async () => {

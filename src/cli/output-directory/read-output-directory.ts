@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import type { Compared } from '../../diff/compare-output-directories.ts';
@@ -13,6 +13,7 @@ import type { TranslationRequest } from '../input/translate-files.ts';
 import { type CommandResult, failWithUsageError, type Session } from '../session.ts';
 import { readRecordedArguments, readRecordedKp2pcmVersion } from './output-directory-origin.ts';
 import { hasOwnRunbook } from './own-runbook.ts';
+import { statIfExists } from './stat-if-exists.ts';
 import { findFilesFailingChecksum } from './write-output-directory.ts';
 
 /**
@@ -63,7 +64,7 @@ interface OutputDirectory extends Compared {
 export function readOutputDirectory(directory: string): OutputDirectory {
   const artefacts = [...generatedFileNames, planPageName].flatMap((name): ComparedArtefact[] => {
     const path = join(directory, name);
-    const stats = statSync(path, { throwIfNoEntry: false });
+    const stats = statIfExists(path);
     if (!stats || (name === runbookName && hasOwnRunbook(directory))) return [];
     // Read the scripts exactly as they are. Windows line endings or UTF-16 break a script, so a comparison must show
     // them as a difference. Only plan.json has its encoding and line endings normalised.

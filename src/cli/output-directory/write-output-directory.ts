@@ -13,7 +13,6 @@ import {
   renameSync,
   rmdirSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -24,6 +23,7 @@ import { planPageName } from '../../emit/scripts/plan-page.ts';
 import { checksumsFile, checksumsName, computeSha256 } from '../../emit/scripts/scripts.ts';
 import { planFormat } from '../../plan/plan.ts';
 import { tryReadOrUndefined } from '../if-readable.ts';
+import { statIfExists } from './stat-if-exists.ts';
 
 /**
  * The result of writing an output directory. If the kind is not `written`, the directory is unchanged, unless restoring
@@ -151,11 +151,11 @@ function isSafeToWriteGitAttributes(directory: string): boolean {
 }
 
 /**
- * Creates a directory and its missing parents, and returns the topmost directory that it created. Node 20's recursive
+ * Creates a directory and its missing parents, and returns the topmost directory that it created. Node 22's recursive
  * mkdir is not used, because it hangs for paths in /proc.
  */
 function makeDirectory(directory: string): string | undefined {
-  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return undefined;
+  if (statIfExists(directory)?.isDirectory()) return undefined;
   const first = dirname(directory) === directory ? undefined : makeDirectory(dirname(directory));
   mkdirSync(directory);
   return first ?? directory;
