@@ -11,12 +11,7 @@ import { SlowFilesFirst } from './test/slow-files-first.ts';
  * The tests run much code a few times each. With its defaults, V8 spends about a quarter of their time on compiling
  * that code again and on collecting garbage.
  */
-const v8Flags = [
-  '--no-flush-bytecode',
-  '--min-semi-space-size=64',
-  // Later releases of Node do not have this flag.
-  ...(process.version.startsWith('v20.') ? ['--interrupt-budget=2000000'] : []),
-];
+const v8Flags = ['--no-flush-bytecode', '--min-semi-space-size=64'];
 // The worker threads share the flags of this process.
 setFlagsFromString(v8Flags.join(' '));
 
@@ -50,8 +45,6 @@ const common = {
   alias: {
     '@noble/hashes/sha2.js': fileURLToPath(new URL('src/cli/bundle/node-sha256.ts', import.meta.url)),
   },
-  // Keeps the transformed sources between runs, which halves the time of a single test file.
-  experimental: { fsModuleCache: true },
   // Node connects standard input to a socket. Without SHLVL, `bash -c` then assumes that sshd has started it, and reads
   // the user's ~/.bashrc.
   env: { SHLVL: '1' },

@@ -52,4 +52,4 @@ export async function buildPage(folder) {
   return metafile;
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) await buildPage(resolve(root, 'dist'));
+if (import.meta.main) await buildPage(resolve(root, 'dist'));

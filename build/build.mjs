@@ -17,7 +17,8 @@ const commonBuildOptions = {
   absWorkingDir: root,
   bundle: true,
   minify: true,
-  target: 'node18',
+  // The standalone executable contains Node 24, and users have committed the CI recipes of 0.9.1, which use Node 22.
+  target: 'node22',
   plugins: [createEsbuildTemplatePlugin()],
   legalComments: 'none',
   metafile: true,

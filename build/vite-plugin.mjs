@@ -8,8 +8,8 @@ export function createViteTemplatePlugin() {
     enforce: 'pre',
     // Turn off Vitest's disk cache for imports of .checksum and .directory files. They stand for other files, so
     // a cached value would be wrong after a template is edited.
-    configureVitest({ experimental_defineCacheKeyGenerator: defineCacheKey }) {
-      defineCacheKey(({ id }) => (/\.(?:checksum|directory)$/.test(id) ? false : undefined));
+    configureVitest({ defineCacheKeyGenerator }) {
+      defineCacheKeyGenerator(({ id }) => (/\.(?:checksum|directory)$/.test(id) ? false : undefined));
     },
     load(id) {
       return generatorsByExtension[extname(id)]?.(id);

@@ -20,7 +20,7 @@ function listRerunCommands(vitest: Vitest): string[] {
   const commands = vitest.state.getTestModules().flatMap((module) =>
     [...module.children.allTests('failed')].map((test) => {
       const path = relative(process.cwd(), module.moduleId);
-      const pattern = `^${test.fullName.replaceAll(' > ', ' ').replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`;
+      const pattern = `^${test.fullName.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`;
       return `  npx vitest run ${quoteText(path)} -t ${quoteText(pattern)}`;
     }),
   );

@@ -4,6 +4,14 @@ import { readProjectFiles, root } from './project-files.ts';
 
 const tests = readProjectFiles('test', '.ts');
 
+it('every property test awaits fast-check, because it could otherwise end before its failure', () => {
+  const calls = tests.flatMap(({ path, text }) =>
+    [...text.matchAll(/^.*\bfc\.assert\(/gm)].map(([line]) => `${path}: ${line.trim()}`),
+  );
+  expect(calls.length).toBeGreaterThan(20);
+  expect(calls.filter((call) => !/: await fc\.assert\($/.test(call))).toEqual([]);
+});
+
 describe('the npm package', () => {
   const read = (path: string) => readFileSync(new URL(path, root), 'utf8');
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /**
  * Use a fixed seed, so that property tests get the same inputs in every run and fail only because of a code change. Use

@@ -27,7 +27,7 @@ jobs:
           - data
           - kernel
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       # The memory of a user-mode kernel is a file in /dev/shm.
       options: --privileged --tmpfs /dev/shm:exec,size=8g
     timeout-minutes: 360

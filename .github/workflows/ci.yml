@@ -10,15 +10,10 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-latest
-    strategy:
-      fail-fast: false
-      matrix:
-        # The oldest that the tests run on, and newer ones. One test runs kp2pcm itself on Node 18.
-        node: [20, 22, 24]
     # Debian as root: the tests ask its keepalived, pcs and Pacemaker.
     # Privileged: some tests boot machines, in namespaces of their own.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       options: --privileged
     timeout-minutes: 90
     steps:

@@ -6,14 +6,14 @@ import { join, resolve } from 'node:path';
 export type Processor = 'x64' | 'arm64';
 
 /** The newest LTS release of Node that runs on a minimal Debian 11. Node 26 needs libatomic, which is missing there. */
-const nodeVersion = '24.23.0';
+const nodeVersion = '24.24.0';
 /**
  * The SHA-512 sums of the npm packages that contain Node's executable. These packages are downloaded on demand and
  * checked against the sums, because they are too large for devDependencies.
  */
 const nodePackageSums = {
-  x64: 'BNunewhA+DHFQc/rmP+ZPwut5kK7Pqq+z7j/TOA9jaWQSC6IKsI0UTlHQ7IQd6pPPaV0yM7GktjlU+SQ2R3dLg==',
-  arm64: 'euCt+PpVaiZapyRTTZ7ehk/ZXW87OXFwa+Of9vUYGZd2gln5Pk2mm71ZSAi3kSEvXcHS2LA7GlwVhe4Z8k4VPA==',
+  x64: 'xYN4A7XAcYxmqIBttSk7fqc+bJzsZoID7vOkRt0Q15P21Sjc9NdoOQWk94YYs8LQNaCUhN7P0Kz0quC7Q6+/TA==',
+  arm64: 'pxQg6NSyNSbDkc/kp1M+AiVWL5piml+GwA7qVlho/cwdJ/7EHbxWGlyM4rnaDtsSN6opRIRQb3mt0tzoslDotQ==',
 };
 const postjectVersion = '1.0.0-alpha.6';
 const postjectSum =

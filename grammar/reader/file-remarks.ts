@@ -93,7 +93,7 @@ function reportNonUtf8Bytes(name: string, { text, foreignAt = [] }: TextContent)
 
 /** Returns the offset of the first line that is longer than `bytes`, or undefined if there is none. */
 function findFirstLongLine(text: string, bytes: number): number | undefined {
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     const feed = text.indexOf('\n', start);
     const end = feed < 0 ? text.length : feed;
     if (countCharactersWithinByteLimit(text.slice(start, end), bytes) < end - start) return start;

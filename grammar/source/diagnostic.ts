@@ -92,11 +92,7 @@ export interface Note {
  * - A check fails on the standby nodes (KP358): `problem-remains` if that is certain, or else `problem-may-end`.
  */
 export type WarningEffect =
-  | 'failover-is-lost'
-  | 'only-weight-counts'
-  | 'vips-fail-back'
-  | 'problem-remains'
-  | 'problem-may-end';
+  'failover-is-lost' | 'only-weight-counts' | 'vips-fail-back' | 'problem-remains' | 'problem-may-end';
 
 /** A message from any stage of the program. `src/diagnostics` formats it for users. */
 export interface Diagnostic {

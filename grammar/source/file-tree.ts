@@ -1,13 +1,6 @@
 /** The reason why a file cannot be read as text. `special` means a pipe, a device or a socket. */
 export type Unreadable =
-  | 'missing'
-  | 'directory'
-  | 'forbidden'
-  | 'link-loop'
-  | 'special'
-  | 'executable'
-  | 'binary'
-  | 'too-large';
+  'missing' | 'directory' | 'forbidden' | 'link-loop' | 'special' | 'executable' | 'binary' | 'too-large';
 
 export type FileContent = (
   | {

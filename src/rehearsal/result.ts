@@ -105,14 +105,7 @@ export interface ObservedEvent {
  * - `not compared` means that the migration failed, so that the event was caused only under Keepalived.
  */
 export type Verdict =
-  | 'better'
-  | 'same'
-  | 'different'
-  | 'announced'
-  | 'worse'
-  | 'passed'
-  | 'failed'
-  | 'not compared';
+  'better' | 'same' | 'different' | 'announced' | 'worse' | 'passed' | 'failed' | 'not compared';
 
 /** One finding about an event. */
 export type Finding = readonly [Verdict, reason: string];

@@ -505,7 +505,7 @@ export class Comparison {
    */
   private async shortenScenario(key: string, difference: Difference): Promise<Difference> {
     let shortest = difference;
-    for (let index = 0; index < shortest.scenario.length; ) {
+    for (let index = 0; index < shortest.scenario.length;) {
       const shorterScenario = dropEventsThatCannotHappen(
         shortest.scenario.filter((_, place) => place !== index),
       );

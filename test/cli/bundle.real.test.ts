@@ -158,16 +158,27 @@ describe('the built kp2pcm command', () => {
 });
 
 describe.skipIf(process.platform !== 'linux')('the built kp2pcm command on other Node.js releases', () => {
-  // Test the oldest Node.js version that package.json allows. KP2PCM_ALL adds the latest release.
-  it.each(runsEverything ? ['18', 'latest'] : ['18'])(
+  const installNode = (release: string) => {
+    const program = `node-linux-${process.arch}`;
+    const place = join(folder, release);
+    execFileSync('npm', ['install', '--prefix', place, '--no-save', `${program}@${release}`], {
+      stdio: 'pipe',
+    });
+    return join(place, 'node_modules', program, 'bin/node');
+  };
+
+  it('names the cause and the remedy on Node.js 18, which Debian 12 has', () => {
+    const words = [join(dist, 'kp2pcm.cjs'), ...sample];
+    const { status, stdout, stderr } = spawnSync(installNode('18'), words, { encoding: 'utf8', env });
+    expect([status, stdout]).toEqual([4, '']);
+    expect(stderr).toMatch(/^kp2pcm: Node 26 or later is required, but \S+ is Node 18\.[\d.]+ Update Node/);
+  });
+
+  // The CI recipes of 0.9.1 use Node 22. KP2PCM_ALL adds the oldest and the latest release that package.json allows.
+  it.each(runsEverything ? ['22', '26.0.0', 'latest'] : ['22'])(
     'prints the same plans on Node.js %s',
     async (release) => {
-      const program = `node-linux-${process.arch}`;
-      const place = join(folder, release);
-      execFileSync('npm', ['install', '--prefix', place, '--no-save', `${program}@${release}`], {
-        stdio: 'pipe',
-      });
-      const node = join(place, 'node_modules', program, 'bin/node');
+      const node = installNode(release);
       const topics = new Map(
         cases
           .filter(({ exitCode }) => exitCode === 0)

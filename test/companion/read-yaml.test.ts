@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { maxCharacters, readYaml } from '../../src/companion/read-yaml.ts';
@@ -94,14 +94,14 @@ describe('a YAML document', () => {
     ]);
   });
 
-  it('with random content gives either settings or an error, and never an exception', () => {
+  it('with random content gives either settings or an error, and never an exception', async () => {
     const signs = fc.constantFrom(...'ab:-[]{}"\'|>&*!%@#,?\n\n  \t\r\0\\~<');
     const piece = fc.oneof(
       signs,
       fc.constantFrom('a: ', '- ', '\n  ', '&x ', '*x', '<<: ', '---\n', '!!str '),
     );
     const text = fc.array(piece, { maxLength: 60 }).map((pieces) => pieces.join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(text, fc.string({ unit: 'binary' })), (given) => {
         const { value, diagnostics } = readCompanion(given, 'kp2pcm.yaml');
         expect(value === undefined).toBe(diagnostics.length > 0);

@@ -1,5 +1,5 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { companionSchema, readCompanion } from '../../src/companion/companion.ts';
@@ -139,9 +139,9 @@ describe('the JSON schema of kp2pcm.yaml', () => {
     ).toEqual([]);
   });
 
-  it('agrees with kp2pcm on which randomly changed files are valid', () => {
+  it('agrees with kp2pcm on which randomly changed files are valid', async () => {
     let [acceptedCount, refusedCount] = [0, 0];
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (list) => {
         const document = list.reduce(applyChange, settingsWithEveryKey as Json);
         const valid = validate(document);

@@ -1,5 +1,5 @@
 import { SocketAddress } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildConfigDocument, type ConfigDocument } from '../../src/emit/config-document.ts';
 import { formatIpAddress, parseIpAddress } from '../../src/keepalived/words/ip-address.ts';
@@ -67,9 +67,9 @@ describe('in --emit config, a VIP', () => {
     expect(parsedInstance?.addresses[0]?.device).toBeNull();
   });
 
-  it('has the same IPv6 notation as the C library prints', () => {
+  it('has the same IPv6 notation as the C library prints', async () => {
     const group = fc.oneof(fc.constant(0), fc.integer({ min: 0, max: 0xffff }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(group, { minLength: 8, maxLength: 8 }), (groups) => {
         // Skip addresses that begin with 96 zero bits. Node formats addresses with the C library, which prints these in
         // a special form such as `::192.0.2.1`.

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quoteWord } from '../../src/emit/commands/words.ts';
 import { hostileTexts } from './sample-plans.ts';
@@ -26,8 +26,8 @@ const textOfSpecialCharacters = fc
 const anyWord = fc.oneof(textWithoutNul, textOfSpecialCharacters, fc.constantFrom(...hostileTexts));
 
 describe.each(['/bin/sh', '/bin/bash'])('%s, reading the output of quoteWord,', (shell) => {
-  it('gets every text back unchanged', () => {
-    fc.assert(
+  it('gets every text back unchanged', async () => {
+    await fc.assert(
       // Test 500 words with one shell process, because starting the shell takes longer than parsing them all.
       fc.property(fc.array(anyWord, { minLength: 500, maxLength: 500 }), (words) => {
         expect(parseWordsWithShell(shell, words.map((word) => quoteWord(word)).join(' '))).toEqual(words);
@@ -36,8 +36,8 @@ describe.each(['/bin/sh', '/bin/bash'])('%s, reading the output of quoteWord,', 
     );
   });
 
-  it('expands a variable and its literal suffix to exactly one word', () => {
-    fc.assert(
+  it('expands a variable and its literal suffix to exactly one word', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(anyWord, anyWord), { minLength: 50, maxLength: 50 }), (pairs) => {
         const words = pairs.map(([value, suffix], index) => ({ variable: `NODE${index}`, value, suffix }));
         const environment = Object.fromEntries(words.map(({ variable, value }) => [variable, value]));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Statement } from '../../grammar/ast/nodes.ts';
 import { createLexer, KeepalivedParser, parse } from '../../grammar/parse.ts';
@@ -70,12 +70,12 @@ describe('an unbalanced brace or quote', () => {
   });
 });
 
-it('the parser throws no exception on random text', () => {
+it('the parser throws no exception on random text', async () => {
   const piece = fc.oneof(
     fc.string({ unit: 'binary' }),
     fc.constantFrom('{', '}', '"', '\\', '\n', '#', '$A', '${A}', '@x ', '~SEQ(I,2) ', '$A=', 'include x\n'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 40 }), (pieces) => {
       parseText(pieces.join(''));
     }),
@@ -83,7 +83,7 @@ it('the parser throws no exception on random text', () => {
   );
 });
 
-it('comments, blank lines, CRLF and indentation do not change the syntax tree', () => {
+it('comments, blank lines, CRLF and indentation do not change the syntax tree', async () => {
   const word = fc.stringMatching(/^[a-z][a-z0-9_./:-]{0,8}$/);
   const line = fc.array(word, { minLength: 1, maxLength: 4 }).map((words) => words.join(' '));
   const tree = fc.letrec<{ node: unknown }>((tie) => ({
@@ -94,7 +94,7 @@ it('comments, blank lines, CRLF and indentation do not change the syntax tree', 
     ),
   })).node;
   const gap = fc.constantFrom('\n', '\r\n', '\n\n', ' # note\n', '\n! note\n\t');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(tree, { maxLength: 4 }),
       fc.array(gap, { minLength: 1, maxLength: 5 }),

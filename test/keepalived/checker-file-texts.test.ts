@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { virtualServerToJson } from '../../src/emit/config-document.ts';
 import { buildLvsOnlyKeepalivedConf } from '../../src/keepalived/lvs/checker-file.ts';
@@ -61,9 +61,9 @@ misc_path "/bin/x ${d}"
 
 const texts = fc.array(quotableText, { minLength: 5, maxLength: 5 });
 
-it('virtual servers with special characters parse identically from the generated keepalived-checker.conf', () => {
+it('virtual servers with special characters parse identically from the generated keepalived-checker.conf', async () => {
   let compared = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (values) => {
       const original = parseKeepalivedConf(buildLvsConfigurationWithTexts(values)).value;
       const file = buildLvsOnlyKeepalivedConf(original);
@@ -83,9 +83,9 @@ it('virtual servers with special characters parse identically from the generated
  * ldirectord treats # as the start of a comment and each line as one setting (see its function read_config). A value
  * from keepalived.conf must therefore not add a # or a line break to ldirectord.cf.
  */
-it('special characters in keepalived.conf cannot inject a line, comment or setting into ldirectord.cf', () => {
+it('special characters in keepalived.conf cannot inject a line, comment or setting into ldirectord.cf', async () => {
   const setting = /^(?:virtual=\S+| {4}[a-z0-9]+=[^#]*)$/;
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (values) => {
       const { virtualServers, directives } = parseKeepalivedConf(
         buildLvsConfigurationWithTexts(values),

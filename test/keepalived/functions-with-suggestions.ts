@@ -44,7 +44,7 @@ export async function traceSuggestingFunctions(): Promise<ReadonlySet<string>> {
     bundle: true,
     write: false,
     format: 'cjs',
-    target: 'node20',
+    target: 'node26',
     plugins: [createEsbuildTemplatePlugin()],
   });
   const head = 'function report(finding, details) {';

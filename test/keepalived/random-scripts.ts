@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** The stub programs. `yes…` succeeds, `no…` fails, and `maybe` does either, depending on the run. */
 export const stubNames = ['yes1', 'yes2', 'no1', 'maybe'] as const;

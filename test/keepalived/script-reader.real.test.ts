@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import { type ScriptCommand, unknownText } from '../../src/keepalived/scripts/script-run.ts';
 import { runsEverything } from '../all-inputs.ts';
@@ -55,7 +55,7 @@ function fits(logged: string, { words }: ScriptCommand): boolean {
 
 it('the script reader predicts every command that bash runs, and bash runs each one predicted as certain', {
   timeout: 1_800_000,
-}, () => {
+}, async () => {
   const seed = Number(process.env['KP2PCM_SEED'] ?? 1);
   const numRuns = runsEverything ? 2000 : 100;
   const counts = { understood: 0, ran: 0, exact: 0, certain: 0 };
@@ -85,7 +85,7 @@ it('the script reader predicts every command that bash runs, and bash runs each 
       counts.certain += certain.length;
     },
   );
-  fc.assert(property, { seed, numRuns, endOnFailure: !process.env['KP2PCM_SEED'] });
+  await fc.assert(property, { seed, numRuns, endOnFailure: !process.env['KP2PCM_SEED'] });
   // A reader that gives up on every script, or knows no word, would pass the comparison too.
   expect(counts.understood).toBeGreaterThan(numRuns * 0.8);
   expect(counts.exact).toBeGreaterThan(counts.ran * 0.5);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Block, ConfigurationAst, Directive, Statement, Word } from '../../grammar/ast/nodes.ts';
 import { type EntryOption, entryShapes } from '../../grammar/directives/entries.ts';
 import { rootTable } from '../../grammar/directives/index.ts';

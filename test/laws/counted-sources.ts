@@ -28,7 +28,7 @@ export async function importKp2pcmWithStepCounter(): Promise<CountedSources> {
     bundle: true,
     write: false,
     format: 'cjs',
-    target: 'node20',
+    target: 'node26',
     plugins: [createEsbuildTemplatePlugin()],
   });
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-counted-'));

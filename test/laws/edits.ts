@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { hostileWords } from './configurations.ts';
 
 /** One random change to a text, for fuzzing. Its position is a fraction of the text's length, from 0 to 1. */

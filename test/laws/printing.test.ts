@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { printConfiguration } from '../../grammar/print.ts';
 import {
@@ -23,8 +23,8 @@ const texts = fixtureSubjects.flatMap(({ input }) =>
 );
 
 describe('the output of printConfiguration', () => {
-  it('parses back to the same syntax tree, with any indentation', () => {
-    fc.assert(
+  it('parses back to the same syntax tree, with any indentation', async () => {
+    await fc.assert(
       fc.property(configurations, styles, (ast, style) => {
         expect(parseToComparableAst(printConfiguration(ast, style))).toEqual(toComparableAst(ast));
       }),
@@ -32,8 +32,8 @@ describe('the output of printConfiguration', () => {
     );
   });
 
-  it('parses back to the same syntax tree for randomly damaged configurations', () => {
-    fc.assert(
+  it('parses back to the same syntax tree for randomly damaged configurations', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...texts), edits, styles, (text, list, style) => {
         const ast = parseConfigText(applyEdits(text, list));
         const printedText = tryPrintConfiguration(ast, style);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** An abstract description of a small, randomly generated Keepalived cluster. */
 export interface SmallCluster {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
@@ -55,8 +55,8 @@ function expectSingleResourceGroup(small: SmallCluster, { instances }: Plan): vo
   expect(instances[0]?.addresses).toHaveLength(addresses);
 }
 
-it('the plan of a random cluster is consistent, and preserves its priorities, nopreempt and sync group', () => {
-  fc.assert(
+it('the plan of a random cluster is consistent, and preserves its priorities, nopreempt and sync group', async () => {
+  await fc.assert(
     fc.property(smallClusters, (small) => {
       const plan = planRandomCluster(small);
       expectSoundPlan(plan);

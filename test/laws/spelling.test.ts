@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { printConfiguration } from '../../grammar/print.ts';
 import { configurations } from './configurations.ts';
@@ -20,10 +20,12 @@ const hasUnclosedQuote = (line: string) => (line.match(/"/g) ?? []).length % 2 =
  */
 const hasBackslash = (line: string) => line.includes('\\');
 
+const endlessValues = <Value>(values: fc.Arbitrary<Value>) => fc.iterator(values, { minLength: Infinity });
+
 describe('the parsed configuration stays the same', () => {
   const comment = fc.constantFrom('# a', '! } {', '#', '! auth_pass "x', '# include y', '#\\# \\!');
   const blank = fc.constantFrom('', ' ', '\t', ' \t ', '\r');
-  const changes = fc.infiniteStream(
+  const changes = endlessValues(
     fc.record({
       before: fc.array(fc.oneof(comment, blank), { maxLength: 2 }),
       indent: blank.filter((text) => text !== '\r'),
@@ -35,8 +37,8 @@ describe('the parsed configuration stays the same', () => {
     }),
   );
 
-  it('when comments, blank lines, indentation, trailing spaces and carriage returns are added', () => {
-    fc.assert(
+  it('when comments, blank lines, indentation, trailing spaces and carriage returns are added', async () => {
+    await fc.assert(
       fc.property(printedConfigurations, changes, ({ meaning, lines }, stream) => {
         const reformatted = lines.flatMap((line) => {
           const { before, indent, trailing } = stream.next().value;
@@ -49,9 +51,9 @@ describe('the parsed configuration stays the same', () => {
     );
   });
 
-  it('when the whitespace around braces changes', () => {
-    const gaps = fc.infiniteStream(fc.constantFrom('', ' ', '\n'));
-    fc.assert(
+  it('when the whitespace around braces changes', async () => {
+    const gaps = endlessValues(fc.constantFrom('', ' ', '\n'));
+    await fc.assert(
       fc.property(printedConfigurations, gaps, ({ meaning, lines }, stream) => {
         fc.pre(!lines.some((line) => hasUnclosedQuote(line) || hasBackslash(line) || line.endsWith('$')));
         const nextWhitespace = () => stream.next().value;
@@ -65,8 +67,8 @@ describe('the parsed configuration stays the same', () => {
     );
   });
 
-  it('when any lines are moved into included files, even from inside a block', () => {
-    fc.assert(
+  it('when any lines are moved into included files, even from inside a block', async () => {
+    await fc.assert(
       fc.property(printedConfigurations, fc.array(fc.nat(), { maxLength: 6 }), ({ meaning, lines }, cuts) => {
         const places = cuts.map((cut) => cut % (lines.length + 1)).sort((a, b) => a - b);
         const others: Record<string, string> = {};
@@ -92,8 +94,8 @@ describe('the parsed configuration stays the same', () => {
 });
 
 describe('a parameter definition', () => {
-  it('that replaces a word, as $NAME or ${NAME}, parses like the word itself', () => {
-    fc.assert(
+  it('that replaces a word, as $NAME or ${NAME}, parses like the word itself', async () => {
+    await fc.assert(
       fc.property(
         printedConfigurations,
         fc.array(fc.nat(), { minLength: 1, maxLength: 5 }),
@@ -120,8 +122,8 @@ describe('a parameter definition', () => {
     );
   });
 
-  it('of several lines parses like those lines, even if they contain braces', () => {
-    fc.assert(
+  it('of several lines parses like those lines, even if they contain braces', async () => {
+    await fc.assert(
       fc.property(
         printedConfigurations,
         fc.nat(),
@@ -156,8 +158,8 @@ describe('a preprocessor loop', () => {
     'x ${i}${i}',
   );
 
-  it('with ~SEQ parses like its expanded lines', () => {
-    fc.assert(
+  it('with ~SEQ parses like its expanded lines', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -20, max: 20 }), step, fc.nat(12), line, (start, by, rounds, text) => {
         const values = Array.from({ length: rounds + 1 }, (_, round) => start + by * round);
         const last = start + by * rounds;
@@ -169,7 +171,7 @@ describe('a preprocessor loop', () => {
     );
   });
 
-  it('with ~LST parses like its expanded lines', () => {
+  it('with ~LST parses like its expanded lines', async () => {
     const values = fc.array(
       fc.tuple(fc.stringMatching(/^[a-z0-9.]{1,8}$/), fc.stringMatching(/^[a-z0-9.]{1,8}$/)),
       {
@@ -177,7 +179,7 @@ describe('a preprocessor loop', () => {
         maxLength: 6,
       },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(values, (pairs) => {
         const list = pairs.map(([a, b]) => `{${a}, ${b}}`).join(', ');
         const out = pairs.map(([a, b]) => `virtual_server ${a} ${b}`);

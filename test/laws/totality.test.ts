@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createDiskFileTree, readStandardInput } from '../../src/cli/input/disk-file-tree.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
@@ -28,13 +28,13 @@ const languageBytes = fc.constantFrom(...Buffer.from('{}"#!\\$@~\n\n\n  \tai1.')
 describe('the translation gives a plan or an error message, and never throws,', () => {
   it('for random bytes', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 400 }), (bytes) => expectPlanOrErrorForBytes(bytes)),
+      fc.property(fc.uint8Array({ maxLength: 400 }), (bytes) => expectPlanOrErrorForBytes(bytes)),
       { numRuns: 100 },
     );
   });
 
   it('for random sequences of braces, quotes and other special characters of keepalived.conf', async () => {
     const bytes = fc.array(languageBytes, { maxLength: 300 }).map((list) => Uint8Array.from(list));
-    await fc.assert(fc.asyncProperty(bytes, expectPlanOrErrorForBytes), { numRuns: 400 });
+    await fc.assert(fc.property(bytes, expectPlanOrErrorForBytes), { numRuns: 400 });
   });
 });

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
@@ -186,14 +186,14 @@ describe('a fencing password from a file or an environment variable', () => {
   if (!plan) throw new Error('no plan');
   const cib = emitTarget(plan, 'cib.xml').value ?? '';
 
-  it('is inserted into the CIB unchanged by migrate.sh, or refused if the CIB cannot store it', () => {
+  it('is inserted into the CIB unchanged by migrate.sh, or refused if the CIB cannot store it', async () => {
     const texts = fc
       .string({ minLength: 1, unit: fc.constantFrom(...'ab"\'&<>$`\\!*?[]{}%;|#~ \té@:=') })
       .filter((text) => text.trim() !== '');
     const script = renderScript(plan, 'migrate.sh');
     const escapeXmlAttribute = (text: string) =>
       text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
-    fc.assert(
+    await fc.assert(
       fc.property(texts, texts, (first, second) => {
         writeFileSync(join(folder, 'pass word'), `${first}\nsecond line\n`);
         const env = { SECOND: second, LC_ALL: 'C', PATH: process.env['PATH'] ?? '' };

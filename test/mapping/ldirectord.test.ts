@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { buildLdirectordFiles } from '../../src/mapping/lvs/ldirectord-files.ts';
 import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
@@ -307,9 +307,9 @@ describe('the check and quorum scripts generated for ldirectord', () => {
     { maxLength: 40 },
   );
 
-  it('pass arbitrary arguments to the command unchanged', () => {
+  it('pass arbitrary arguments to the command unchanged', async () => {
     if (!base) throw new Error('no virtual server');
-    fc.assert(
+    await fc.assert(
       fc.property(words, (commandArguments) => {
         const argv = [recorder, ...commandArguments];
         const from = base.directive;

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import { runsEverything } from '../all-inputs.ts';
 import { createCheckScripts, createMountScripts } from './generated-scripts.ts';
@@ -102,7 +102,7 @@ const listFiles = (text: string) => ({ 'main.sh': text, [join(site, 'settings')]
 
 it('a check that is replaced succeeds exactly while its service runs, on every node and at any time', {
   timeout: 1_800_000,
-}, () => {
+}, async () => {
   let replaced = 0;
   const property = fc.property(createCheckScripts(site), (text) => {
     if (!translateNginxCheck(listFiles(text)).isReplaced) return;
@@ -112,14 +112,14 @@ it('a check that is replaced succeeds exactly while its service runs, on every n
         surroundings.map(() => ({ succeeds: isRunning, effects: '' })),
       );
   });
-  fc.assert(property, options);
+  await fc.assert(property, options);
   // The property would also hold if every script were kept.
   expect(replaced).toBeGreaterThan(numRuns / 10);
 });
 
 it('a notify script that is replaced only does what the resource does, and does the same on every node', {
   timeout: 1_800_000,
-}, () => {
+}, async () => {
   let replaced = 0;
   const property = fc.property(createMountScripts(site), (text) => {
     if (!translateMountScript(listFiles(text)).isReplaced) return;
@@ -135,6 +135,6 @@ it('a notify script that is replaced only does what the resource does, and does 
         expect([[action], ...(isDone ? [['']] : [])]).toContainEqual([...effects]);
       }
   });
-  fc.assert(property, options);
+  await fc.assert(property, options);
   expect(replaced).toBeGreaterThan(numRuns / 10);
 });

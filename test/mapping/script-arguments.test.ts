@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 
@@ -14,7 +14,7 @@ function splitByShell(parameters: readonly string[]): string[] {
   return output.split('\0').slice(0, -1);
 }
 
-it('a shell splits a quoted command parameter into the original words, and the parameter is ASCII', () => {
+it('a shell splits a quoted command parameter into the original words, and the parameter is ASCII', async () => {
   const word = fc.oneof(
     fc
       .string({ unit: 'binary', minLength: 1, maxLength: 12 })
@@ -27,7 +27,7 @@ it('a shell splits a quoted command parameter into the original words, and the p
     minLength: 100,
     maxLength: 100,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(commands, (lists) => {
       const parameters = lists.map(joinAsShellWords);
       expect(splitByShell(parameters)).toEqual(lists.flatMap((words) => [`${words.length}`, ...words]));

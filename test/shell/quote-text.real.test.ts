@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quoteForSystemd } from '../../src/shell/quote-text.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
@@ -33,8 +33,8 @@ const word = fc.oneof(
 const ready = ['python3', 'systemd-analyze'].every(requireTool);
 
 describe.skipIf(!ready)('the command line parser of the installed systemd', () => {
-  it('reads any words that quoteForSystemd has quoted back unchanged', () => {
-    fc.assert(
+  it('reads any words that quoteForSystemd has quoted back unchanged', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.array(word, { maxLength: 5 }), { minLength: 20, maxLength: 20 }), (lists) => {
         const lines = lists.map((words) => ['/bin/x', ...words.map(quoteForSystemd)].join(' '));
         expect(splitLinesWithSystemd(lines)).toEqual(lists.map((words) => ['/bin/x', ...words]));

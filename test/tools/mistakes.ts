@@ -46,11 +46,8 @@ async function runTests(folder: string, { project, test, name }: Mistake): Promi
   const words = ['node_modules/vitest/vitest.mjs', 'run', ...projects, test, '--bail=1'];
   const output = ['--reporter=json', `--outputFile=${results}`];
   // Most of a short run is the transformation of the sources. The cache is keyed by their content.
-  const cache = [
-    '--experimental.fsModuleCache',
-    `--experimental.fsModuleCachePath=${join(folder, '.cache')}`,
-  ];
-  const options = [...output, ...cache, ...(name ? [`--testNamePattern=${name}`] : [])];
+  const cache = `--fsModuleCachePath=${join(folder, '.cache')}`;
+  const options = [...output, cache, ...(name ? [`--testNamePattern=${name}`] : [])];
   // The tests that run with every change must notice the bug.
   const env = { ...process.env, KP2PCM_ALL: '' };
   await once(spawn(process.execPath, [...words, ...options], { cwd: folder, env, stdio: 'ignore' }), 'close');

@@ -1,7 +1,6 @@
 // Usage: npm run tool -- quiet-diffs
 // Makes typical small edits to the sample keepalived.conf, and prints how many lines change in each generated file.
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { structuredPatch } from 'diff';
 import { renderMarkdownTable } from '../../docs/generate/marked-blocks.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
@@ -76,4 +75,4 @@ export function renderDiffSizeTable(): string {
   return renderMarkdownTable(['Change', ...names, 'All'], rows);
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) process.stdout.write(`${renderDiffSizeTable()}\n`);
+if (import.meta.main) process.stdout.write(`${renderDiffSizeTable()}\n`);

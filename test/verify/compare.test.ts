@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { VerificationSubject } from '../../src/plan/pacemaker-state.ts';
 import type { Constraint, Plan, Resource } from '../../src/plan/plan.ts';
@@ -40,7 +40,7 @@ describe('the Pacemaker model places the VIPs as Keepalived does, or a message a
     ['with moderate weights', moderateClusters],
     ['with any weights', smallClusters],
   ])('for random clusters %s', async (_name, clusters) => {
-    const property = fc.asyncProperty(clusters, fc.nat(1000), async (small, seed) => {
+    const property = fc.property(clusters, fc.nat(1000), async (small, seed) => {
       const subject = translateRandomCluster(small);
       const { scenarios } = chooseFailureScenarios(subject.elections, { count: 30, seed, changes: 5 });
       expect(describeUnannouncedDifferences(await verifyWithModel(subject, scenarios))).toBe('');

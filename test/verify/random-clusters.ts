@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
 import { renderClusterConfigs, type SmallCluster } from '../laws/random-cluster.ts';
 import { describeUnannouncedDifferences, translateRandomCluster, verifyWithCrmSimulate } from './play.ts';
@@ -11,7 +11,7 @@ export async function expectNoUnannouncedDifferences(
   clusters: fc.Arbitrary<SmallCluster>,
   options: { readonly numRuns: number; readonly seed: number },
 ): Promise<void> {
-  const property = fc.asyncProperty(clusters, fc.nat(1000), async (small, seed) => {
+  const property = fc.property(clusters, fc.nat(1000), async (small, seed) => {
     const subject = translateRandomCluster(small);
     const { scenarios } = chooseFailureScenarios(subject.elections, { count: 30, seed, changes: 4 });
     const differences = describeUnannouncedDifferences(await verifyWithCrmSimulate(subject, scenarios));
@@ -21,5 +21,6 @@ export async function expectNoUnannouncedDifferences(
     if (differences !== '') throw new Error([differences, ...texts].join('\n'));
   });
   // fast-check reports the smallest failing cluster that it finds within the time limit.
-  await fc.assert(property, { ...options, interruptAfterTimeLimit: 240_000, markInterruptAsFailure: true });
+  const plugins = [fc.interruptAfterTimeLimit(240_000, { failOnInterrupt: true })];
+  await fc.assert(property, { ...options, plugins });
 }

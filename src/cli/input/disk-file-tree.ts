@@ -104,8 +104,7 @@ export const maxFileBytes = 32 * 1024 * 1024;
  * holds the content, because a pipe can be read only once.
  */
 export type CommandLineFile =
-  | { readonly path: string; readonly remedy?: string | undefined }
-  | { readonly content: FileContent };
+  { readonly path: string; readonly remedy?: string | undefined } | { readonly content: FileContent };
 
 interface DiskFileTreeOptions {
   /** The absolute path of the directory against which relative file names are resolved. */

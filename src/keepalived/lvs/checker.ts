@@ -384,8 +384,7 @@ interface CheckerContext extends ServerContext {
 
 /** A health check of a real server. The server is up only if all of its checks succeed. */
 export type Checker =
-  | NonNullable<ReturnType<typeof readHealthCheckBlock>>
-  | ReturnType<typeof readSmtpChecks>[number];
+  NonNullable<ReturnType<typeof readHealthCheckBlock>> | ReturnType<typeof readSmtpChecks>[number];
 
 export type HttpCheck = Extract<Checker, { readonly kind: 'HTTP_GET' | 'SSL_GET' }>;
 export type CheckedUrl = HttpCheck['urls'][number];

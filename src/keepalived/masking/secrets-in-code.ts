@@ -200,7 +200,7 @@ function findLiteralValue(line: string, start: number, openingQuote: number): Ra
     else parts.push(readPart(start, isOneArgument ? outer : 'wordInText'));
   } else {
     // A word of a shell can have several parts, as in 'a'\''b'. In other languages, a comma or bracket follows.
-    for (let at = head.startsWith("$'") ? start + 1 : start; at < line.length; ) {
+    for (let at = head.startsWith("$'") ? start + 1 : start; at < line.length;) {
       const quote = line[at];
       const isQuoted = quote === '"' || quote === "'";
       const part = isQuoted ? readPart(at + 1, quote) : readPart(at, 'unquoted');

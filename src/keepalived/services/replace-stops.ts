@@ -101,7 +101,7 @@ function proposeFileEdits(runs: readonly ScriptRun[], { pathsOnNode }: NodeScrip
     runs.flatMap((run) => run.files).map((file) => [pathsOnNode.get(file.name) ?? file.name, file]),
   );
   const edited = new Map<string, LineEdit[]>();
-  for (let known = -1; known < edited.size; ) {
+  for (let known = -1; known < edited.size;) {
     known = edited.size;
     for (const [path, { name, text }] of files) {
       const stopLines = new Set(stops.flatMap(({ at }) => (at?.file === name ? at.line : [])));

@@ -27,8 +27,7 @@ export interface Setting<T> {
 
 /** The result of parsing a line: either a value, or a problem and possibly the value that Keepalived uses instead. */
 export type ValueParseResult<T> =
-  | { readonly value: T }
-  | { readonly problem: string; readonly instead?: T; readonly shown?: string };
+  { readonly value: T } | { readonly problem: string; readonly instead?: T; readonly shown?: string };
 
 type ReadValue<T> = (configLine: BoundDirective) => ValueParseResult<T>;
 

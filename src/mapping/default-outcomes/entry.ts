@@ -16,13 +16,7 @@ export interface ExampleNames {
 
 /** The block of keepalived.conf in which a keyword appears. `topLevel` means outside any block. */
 type Block =
-  | 'topLevel'
-  | 'global_defs'
-  | 'vrrp_instance'
-  | 'vrrp_sync_group'
-  | 'vrrp_script'
-  | 'virtual_server'
-  | 'SSL';
+  'topLevel' | 'global_defs' | 'vrrp_instance' | 'vrrp_sync_group' | 'vrrp_script' | 'virtual_server' | 'SSL';
 
 interface CommonFields {
   readonly keywords: Readonly<Partial<Record<Block, readonly string[]>>>;

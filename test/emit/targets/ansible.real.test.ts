@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { quoteForAnsible, quoteYaml } from '../../../src/emit/escaped-text.ts';
 import { runsEverything } from '../../all-inputs.ts';
@@ -42,8 +42,8 @@ const texts = fc.array(
 );
 
 describe.skipIf(!requireTool('python3'))('PyYAML', () => {
-  it('reads back unchanged every text that quoteYaml has quoted', () => {
-    fc.assert(
+  it('reads back unchanged every text that quoteYaml has quoted', async () => {
+    await fc.assert(
       fc.property(texts, (list) => {
         expect(parseWithPyYaml(list.map(quoteYaml))).toEqual(list);
       }),

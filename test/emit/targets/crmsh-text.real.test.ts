@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { canCrmshStoreValueIntact } from '../../../src/emit/targets/crmsh.ts';
 import { emitTarget } from '../../../src/emit/targets/target.ts';
@@ -25,9 +25,9 @@ const anyText = fc.oneof(
 );
 
 describe.skipIf(!['crm', 'cibadmin', 'crm_verify'].every(requireTool))('crmsh', () => {
-  it('loads arbitrary parameter values from configure.crm unchanged, whatever the comments contain', () => {
+  it('loads arbitrary parameter values from configure.crm unchanged, whatever the comments contain', async () => {
     const machine = new Machine(folder);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(anyText.filter(canCrmshStoreValueIntact), { minLength: 40, maxLength: 40 }),
         (texts) => {

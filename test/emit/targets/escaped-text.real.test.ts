@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   encodeSpacesInXmlAttributeValues,
@@ -38,8 +38,8 @@ describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
   it.each([
     ['quoteXml', quoteXml],
     ['quoteXml with encoded spaces', quoteXmlWord],
-  ])('reads back unchanged every attribute value from %s', (_, quote) => {
-    fc.assert(
+  ])('reads back unchanged every attribute value from %s', async (_, quote) => {
+    await fc.assert(
       fc.property(textBatch, (texts) => {
         const elements = texts.map((text) => `<b c=${quote(text)}/>`).join('');
         const paths = texts.map((_, index) => `/a/b[${index + 1}]/@c`);
@@ -49,8 +49,8 @@ describe.skipIf(!requireTool('xmllint'))('xmllint', () => {
     );
   });
 
-  it('accepts every comment from toXmlComment, and still finds the element after it', () => {
-    fc.assert(
+  it('accepts every comment from toXmlComment, and still finds the element after it', async () => {
+    await fc.assert(
       fc.property(textBatch, (texts) => {
         const elements = texts.map((text) => `${toXmlComment(text)}<b/>`).join('');
         expect(evaluateXpathsWithXmllint(`<a>${elements}</a>`, ['count(/a/b)'])).toEqual([`${texts.length}`]);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { stringify } from 'yaml';
 import { readCompanion } from '../../../src/companion/companion.ts';
 import type { Translation } from '../../../src/pipeline/input-and-result.ts';

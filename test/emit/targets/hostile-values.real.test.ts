@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { addParametersForNewerAgents } from '../../../src/emit/commands/release-parameters.ts';
 import { emitTarget } from '../../../src/emit/targets/target.ts';
@@ -45,12 +45,12 @@ function removeResourceOperations({ resources, ...rest }: ClusterContent) {
 }
 
 describe.skipIf(!hasPrerequisites)('an arbitrary text in kp2pcm.yaml', () => {
-  it('is unchanged in the CIB that pcs builds, in cib.xml and in ha_cluster.yml', () => {
+  it('is unchanged in the CIB that pcs builds, in cib.xml and in ha_cluster.yml', async () => {
     const texts = fc.array(anyText.filter(isStoredUnchangedInCib), {
       minLength: Object.keys(yamlValueCases).length,
       maxLength: Object.keys(yamlValueCases).length,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         texts,
         fc.array(anyText.filter(isStoredUnchangedInCib), { minLength: 4, maxLength: 4 }),
@@ -194,8 +194,8 @@ notify "/bin/x ${f} @lb2 ${a}"
 `;
   };
 
-  it('reaches the resource parameters as Keepalived parses it, through pcs and through cib.xml', () => {
-    fc.assert(
+  it('reaches the resource parameters as Keepalived parses it, through pcs and through cib.xml', async () => {
+    await fc.assert(
       fc.property(fc.array(quotableText, { minLength: 6, maxLength: 6 }), (texts) => {
         const text = buildConfigurationWithTexts(texts);
         const { plan } = translateNodes({ lb1: text, lb2: text });

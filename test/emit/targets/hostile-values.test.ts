@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isStoredUnchangedInCib } from '../../../src/mapping/carried-values.ts';
 import type { Plan, Primitive } from '../../../src/plan/plan.ts';
@@ -19,8 +19,8 @@ function getPrimitiveById(plan: Plan, id: string): Primitive {
 describe('an arbitrary text in kp2pcm.yaml', () => {
   const names = fc.constantFrom(...Object.keys(yamlValueCases));
 
-  it('is either unchanged in the plan, or refused with KP329 and the name of the file', () => {
-    fc.assert(
+  it('is either unchanged in the plan, or refused with KP329 and the name of the file', async () => {
+    await fc.assert(
       fc.property(names, anyText, (name, text) => {
         const place = yamlValueCases[name];
         if (!place) throw new Error(name);

@@ -64,7 +64,7 @@ try {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'error',
   });
   console.log(`Node ${process.versions.node}, median of ${runs} runs, seconds of the processor\n`);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { printConfiguration } from '../../../grammar/print.ts';
 import { findConfigurationFiles } from '../../daemon/configuration-files.ts';
 import { cases } from '../../fixtures.ts';
@@ -54,9 +54,12 @@ const inputChoices = fc.record({
  * Generates an endless sequence of fuzz inputs, many of them by mutating inputs from `pool`. The caller may add to the
  * pool at any time. The same seed and pool always give the same sequence.
  */
-export function* generateFuzzInputs(seed: number, pool: readonly FuzzInput[]): Generator<FuzzInput> {
+export async function* generateFuzzInputs(
+  seed: number,
+  pool: readonly FuzzInput[],
+): AsyncGenerator<FuzzInput> {
   for (let batch = 0; ; batch++) {
-    const steps = fc.sample(inputChoices, { seed: (seed * 100_003 + batch) | 0, numRuns: 100 });
+    const steps = await fc.sample(inputChoices, { seed: (seed * 100_003 + batch) | 0, numRuns: 100 });
     for (const { fresh, pick, changes } of steps) {
       const generatedFiles = fresh?.map((ast, index) => [
         `lb${index + 1}.conf`,

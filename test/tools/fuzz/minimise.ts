@@ -40,7 +40,7 @@ async function removeUnneededChunks(
     length >= 1;
     length = length === 1 ? 0 : Math.ceil(length / 2)
   ) {
-    for (let start = 0; start < kept.length; ) {
+    for (let start = 0; start < kept.length;) {
       const rest = [...kept.slice(0, start), ...kept.slice(start + length)];
       if (await fails(rest)) kept = rest;
       else start += length;

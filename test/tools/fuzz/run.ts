@@ -22,7 +22,7 @@ const pool = loadSeedInputs();
 const countsByProblemKind = new Map<string, number>();
 let inputs = 0;
 
-for (const input of generateFuzzInputs(Number(seed), pool)) {
+for await (const input of generateFuzzInputs(Number(seed), pool)) {
   if (performance.now() > end) break;
   const problem = await recordAndCheckInput(input);
   inputs++;
