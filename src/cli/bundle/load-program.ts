@@ -13,7 +13,7 @@ export const codeCacheName = 'program.cache';
 
 /**
  * Loads program.cjs, the bundled code of kp2pcm, from a directory. V8's code cache is used if it exists, because
- * compiling takes over a third of a short run (30 of 85 ms on Node 20).
+ * compiling takes over a third of a short run (see "Run time of kp2pcm" in docs/design/proofs.md).
  * @returns the program, and the script object from which the build creates the cache
  */
 export function loadBundledProgram(directory: string): {

@@ -5,9 +5,8 @@ import { fileURLToPath } from 'node:url';
 export const program = fileURLToPath(new URL('../../../dist/kp2pcm.cjs', import.meta.url));
 const usedResources = fileURLToPath(new URL('./used-resources.cjs', import.meta.url));
 
-// Remove two environment variables that would distort the measurements. NODE_EXTRA_CA_CERTS makes Node 20 read all
-// certificates at startup, which raises the startup time from 20 ms to 55 ms. NODE_OPTIONS can load arbitrary code.
-const { NODE_EXTRA_CA_CERTS: _certificates, NODE_OPTIONS: _options, ...env } = process.env;
+// NODE_OPTIONS can load arbitrary code, which would distort the measurements.
+const { NODE_OPTIONS: _options, ...env } = process.env;
 
 /**
  * Runs Node once and measures how long it takes.
