@@ -2,6 +2,7 @@ import { accessSync, readdirSync, readFileSync } from 'node:fs';
 import { delimiter, join, relative } from 'node:path';
 import type { TestProject, Vitest } from 'vitest/node';
 import { quoteText } from '../src/shell/quote-text.ts';
+import { runsEverything } from './all-inputs.ts';
 
 const folder = import.meta.dirname;
 
@@ -17,11 +18,13 @@ export default function printHintsAfterTestRun({ vitest }: TestProject): () => v
 }
 
 function listRerunCommands(vitest: Vitest): string[] {
+  // Without this variable, Vitest finds neither the further inputs nor most of the live tests.
+  const variable = runsEverything ? 'KP2PCM_ALL=1 ' : '';
   const commands = vitest.state.getTestModules().flatMap((module) =>
     [...module.children.allTests('failed')].map((test) => {
       const path = relative(process.cwd(), module.moduleId);
       const pattern = `^${test.fullName.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')}$`;
-      return `  npx vitest run ${quoteText(path)} -t ${quoteText(pattern)}`;
+      return `  ${variable}npx vitest run ${quoteText(path)} -t ${quoteText(pattern)}`;
     }),
   );
   return commands.length === 0 ? [] : ['Each failure alone:', ...commands];
