@@ -2,4 +2,4 @@
  * The version of kp2pcm. It repeats package.json so that no file has to be read at run time, and a test checks that
  * both agree.
  */
-export const version = '0.9.1';
+export const version = '1.0.0';
