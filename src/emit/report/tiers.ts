@@ -117,7 +117,6 @@ export const tiers: readonly Tier[] = [
       ['`use_vmac` with `--vmac macvlan`', usesRule('vmac')],
       ['LVS', balancesWith('keepalived')],
       ['the quorum device', ({ cluster }) => cluster.quorumDevice !== undefined],
-      ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
       ['fencing devices', ({ cluster }) => cluster.fencing === 'devices'],
       ['disks and nfs-ganesha', (plan) => getResourceLookupTables(plan).services.some(isStorage)],
       ['`--manage-services`', hasManagedUnits],
@@ -136,6 +135,13 @@ export const tiers: readonly Tier[] = [
       ['four nodes', ({ nodes }) => nodes.length === 4],
       ['routes that need the agent `ip-route`', needsOwnAgent('ip-route')],
       ['VIPs that need the agent `vip`', needsOwnAgent('vip')],
+      // With either of these, Corosync can still reach a node that is cut off from the network of a VIP. If the node
+      // keeps its carrier, nothing moves that VIP. Keepalived would fail over, and preflight does not warn.
+      ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
+      [
+        'VRRP on a network without a Corosync link',
+        ({ cluster }) => cluster.unlinkedInterfaces !== undefined,
+      ],
       ['another quorum policy than the default', hasOtherQuorumPolicy],
       [
         'fencing devices in a pair',

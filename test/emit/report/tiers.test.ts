@@ -10,7 +10,7 @@ import { getFixturePlans } from '../../docs/fixture-plans.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { type Form, forms, listKeepalivedFiles, listNodes } from '../../nodes/gate/forms.ts';
 import { judgeNodes } from '../../obstacles/judged-nodes.ts';
-import { renderVrrpPair } from '../../vrrp-instance.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../../vrrp-instance.ts';
 import { renderReportText, renderRunbookText } from './sample-reports.ts';
 
 const { write, path, kp2pcm } = useTemporaryDirectory();
@@ -110,6 +110,26 @@ it.each([
   ['stop', 'Limited: another quorum policy than the default.'],
 ] as const)('a bare pair with --quorum %s is named %j', (quorum, text) => {
   expect(nameFeaturesOutsideStableTier(planNodes(renderVrrpPair(), { quorum }).plan)).toBe(text);
+});
+
+it.each([
+  ['multicast', false, 'Limited: VRRP on a network without a Corosync link.'],
+  ['unicast', true, 'Limited: several Corosync links.'],
+])('a pair with %s on two networks is limited, because a cut of one moves no VIP', (_, isUnicast, text) => {
+  const renderNode = (own, peer) =>
+    ['192.0.2', '198.51.100']
+      .map((subnet, index) =>
+        renderVrrpInstance({
+          id: index + 1,
+          interface: `eth${index}`,
+          priority: 200 - own,
+          addresses: [`${subnet}.50/24`],
+          lines: isUnicast ? `unicast_src_ip ${subnet}.${own}\nunicast_peer {\n${subnet}.${peer}\n}` : [],
+        }),
+      )
+      .join('');
+  const { plan } = planNodes({ lb1: renderNode(1, 2), lb2: renderNode(2, 1) });
+  for (const shown of renderForReviewers(plan)) expect(shown).toContain(` ${text}`);
 });
 
 it.each([
