@@ -77,7 +77,8 @@ export const clusterFindings = defineMessageTypes({
     on another one. Corosync decides for the whole node. If its links fail, the nodes lose contact for all VIPs:
     without fencing, VIPs on a network that still works become active on both nodes. kp2pcm creates a link on each
     interface for which the files have the addresses of all nodes (unicast_src_ip, mcast_src_ip, unicast_peer).
-    For the other interfaces, list one address per interface for each node under \`nodes\` in kp2pcm.yaml.`,
+    For the other interfaces, list one address per interface for each node under \`nodes\` in kp2pcm.yaml.
+    If a listed address is on the interface but outside the subnets of its VIPs, only \`kp2pcm collect\` can show that.`,
   trackedOnSomeNodes: `KP216 warning today: a script is tracked on some nodes only
     A node that does not track a check takes over and keeps the VIPs regardless of the result of that check.
     The translation does the same: the constraint applies only to the nodes that track the check.`,

@@ -14,9 +14,10 @@ function followDraft(check: string, notify?: string): ReturnType<typeof translat
       '/etc/exports': '/data *(rw,fsid=1)\n',
     },
   };
+  // The first example address is the VIP of this pair, so the nodes get other addresses in its subnet.
   const yaml = initCompanion(buildScriptPair(pair))
     .text?.replace(/^# /gm, '')
-    .replaceAll('192.0.2.', '198.51.100.');
+    .replaceAll('["192.0.2.', '["192.0.2.1');
   return translateScriptPair({ ...pair, yaml });
 }
 

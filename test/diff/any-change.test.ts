@@ -19,7 +19,7 @@ const createIpmiFenceDevice = (node: string) => ({
 });
 const companion = parseCompanion(
   stringify({
-    nodes: { lb1: { addresses: ['10.0.0.1'] }, lb2: { addresses: ['10.0.0.2'] } },
+    nodes: { lb1: { addresses: ['192.0.2.11'] }, lb2: { addresses: ['192.0.2.12'] } },
     fencing: { devices: { ipmi1: createIpmiFenceDevice('lb1'), ipmi2: createIpmiFenceDevice('lb2') } },
   }),
 );

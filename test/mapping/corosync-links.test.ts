@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
 import { stringify } from 'yaml';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
+import { nameFeaturesOutsideStableTier } from '../../src/emit/report/tiers.ts';
 import { parseCompanion } from '../companion/companion-of.ts';
 import { planNodes } from '../memory-tree.ts';
-import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { judgeNodes } from '../obstacles/judged-nodes.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
 /**
  * Describes a VRRP instance for a test. The Nth instance uses the subnet 10.0.N.0/24. With `unicast`, its configuration
@@ -66,6 +68,35 @@ it.each<[string, readonly Instance[], readonly number[]]>([
   ['kp2pcm.yaml has two links outside the subnets of the VIPs', [['eth0'], ['eth1']], [8, 9]],
 ])('there is no warning about a missing Corosync link if %s', (_, instances, subnets) => {
   expect(translateInstances(instances, subnets).warnings).toEqual([]);
+});
+
+const companion = parseCompanion('nodes: { lb1: { addresses: [10.9.0.1] }, lb2: { addresses: [10.9.0.2] } }');
+const limited = 'Limited: VRRP on a network without a Corosync link.';
+
+it.each([
+  ['outside the subnet of the VIP', { addresses: ['192.0.2.10/24'] }, limited],
+  ['in the subnet of the VIP', { addresses: ['10.9.0.10/24'] }, ''],
+  ['beside a VIP without a subnet', { addresses: ['192.0.2.10'] }, ''],
+  ['beside a VIP of the other family', { addresses: ['2001:db8::10/64'] }, ''],
+])('a plan whose only link is %s has a warning only if it is limited', (_, instance, tier) => {
+  const { plan, diagnostics } = planNodes(renderVrrpPair(instance), { companion });
+  expect(nameFeaturesOutsideStableTier(plan)).toBe(tier);
+  expect(diagnostics.filter(({ code }) => code === 'KP224').map(({ summary }) => summary)).toEqual(
+    tier ? ['VRRP runs on eth0, but Corosync has no link on eth0'] : [],
+  );
+});
+
+it.each([
+  ['eth0', ''],
+  ['eth1', limited],
+])('with facts that show the addresses of kp2pcm.yaml on %s, the plan is named %j', (device, tier) => {
+  const facts = [1, 2].map((host) => ({
+    addresses: [
+      { interface: 'eth0', address: `10.5.0.${host}`, prefixLength: 24 },
+      { interface: device, address: `10.9.0.${host}`, prefixLength: 24 },
+    ],
+  }));
+  expect(nameFeaturesOutsideStableTier(judgeNodes({ facts }, { companion }).plan)).toBe(tier);
 });
 
 it('a partition is said to behave as with Keepalived only if each interface has a Corosync link', () => {

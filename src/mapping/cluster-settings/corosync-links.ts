@@ -23,7 +23,11 @@ export const corosyncLinkPerInterface: Rule = {
       ({ node }) => node,
     );
     const gap = [...byNode.values()]
-      .map((members) => findInterfacesWithoutCorosyncLink(members, links))
+      .map(
+        (members) =>
+          findInterfacesWithoutCorosyncLink(members, links) ??
+          findInterfaceThatYamlAvoids(context, members, links),
+      )
       .find((found) => found !== undefined);
     if (!gap) return {};
     const { node, used, unlinked, lines } = gap;
@@ -35,7 +39,8 @@ export const corosyncLinkPerInterface: Rule = {
       'If only Corosync’s network fails, the nodes lose contact, and that affects all VIPs. ' +
       'VIPs on the other networks can become active on two nodes (split brain) or move unnecessarily. ' +
       'With Keepalived, they were not affected.';
-    const remedy = `list one fixed address on each of ${used.join(', ')} under \`nodes\` in kp2pcm.yaml, for ${node} and in the same order for the other nodes`;
+    const interfaces = `${used.length > 1 ? 'each of ' : ''}${used.join(', ')}`;
+    const remedy = `list one fixed address on ${interfaces} under \`nodes\` in kp2pcm.yaml, for ${node} and in the same order for the other nodes`;
     return {
       cluster: { unlinkedInterfaces: unlinked },
       diagnostics: [
@@ -61,6 +66,14 @@ export const corosyncLinkPerInterface: Rule = {
 /** The IP addresses of all nodes on one Corosync link. Host names are left out. */
 type Link = readonly IpAddress[];
 
+/** The VRRP interfaces of a node, those of them that have no Corosync link, and the lines that name the latter. */
+interface Gap {
+  readonly node: string;
+  readonly used: readonly string[];
+  readonly unlinked: readonly string[];
+  readonly lines: readonly NonNullable<VrrpInstance['interface']['from']>[];
+}
+
 /**
  * Lists the Corosync links, using the node addresses in kp2pcm.yaml or keepalived.conf. The list is empty if some node
  * has no known address. Corosync then resolves the node names and uses a single link.
@@ -80,7 +93,10 @@ export function listCorosyncLinks({ cluster, options }: RuleContext): Link[] {
  * Finds the VRRP interfaces of a node that have no Corosync link. Returns undefined if VRRP uses only one
  * interface, or if there are enough links.
  */
-function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[]], links: readonly Link[]) {
+function findInterfacesWithoutCorosyncLink(
+  members: readonly [Member, ...Member[]],
+  links: readonly Link[],
+): Gap | undefined {
   const instances = members
     .map(({ configured }) => configured)
     .filter((instance) => instance.interface.value);
@@ -100,6 +116,43 @@ function findInterfacesWithoutCorosyncLink(members: readonly [Member, ...Member[
     unlinked: unlinked.map(([name]) => name),
     lines: unlinked.flatMap(([, [first]]) => first.interface.from ?? []),
   };
+}
+
+/**
+ * Finds the only VRRP interface of a node, if kp2pcm.yaml puts the only link outside all that is known of its network.
+ * Preflight does not question the addresses of a plan. If nothing is known of that network, there is no finding.
+ */
+function findInterfaceThatYamlAvoids(
+  { cluster, options }: RuleContext,
+  members: readonly [Member, ...Member[]],
+  [link, ...furtherLinks]: readonly Link[],
+): Gap | undefined {
+  const [{ node, configured: first }] = members;
+  const name = first.interface.value;
+  const instances = members.map(({ configured }) => configured);
+  if (!name || instances.some((instance) => instance.interface.value !== name)) return undefined;
+  if (!options.companion?.nodes.some((listed) => listed.name.value === node && listed.addresses.length > 0))
+    return undefined;
+  if (!link?.[0] || furtherLinks.length > 0 || isLinkOnVrrpNetwork(link, instances)) return undefined;
+  const facts = cluster.configurations.find((configuration) => configuration.node === node)?.facts;
+  const own = (facts?.addresses ?? []).flatMap(({ interface: device, address }) =>
+    device === name ? (parseIpAddress(address) ?? []) : [],
+  );
+  const keys = new Set(link.map(toIpAddressKey));
+  if (own.some((address) => keys.has(toIpAddressKey(address)))) return undefined;
+  const { family } = link[0];
+  const isNetworkKnown =
+    own.length > 0 ||
+    instances.some(
+      ({ unicastPeers, addresses }) =>
+        unicastPeers.some(({ address }) => address.family === family) ||
+        addresses.some(
+          ({ address, prefixLength, device = name }) =>
+            device === name && address.family === family && prefixLength < getAddressBitLength(family),
+        ),
+    );
+  const lines = first.interface.from ? [first.interface.from] : [];
+  return isNetworkKnown ? { node, used: [name], unlinked: [name], lines } : undefined;
 }
 
 /**
