@@ -68,6 +68,13 @@ it('the script reader takes braces literally in an assignment, but not behind ex
   expect(commands.at(-1).words).toEqual(['systemctl', '{x,y}', unknownText]);
 });
 
+it('the script reader knows that the value of a local variable can assign the outer one', () => {
+  const read = (value) =>
+    readScriptText(`b=web; f() { local b=${value}; }; f; systemctl "$b"`).commands.at(-1);
+  expect(read('$((b = 1))').words).toEqual(['systemctl', unknownText]);
+  expect(read('$((1))').words).toEqual(['systemctl', 'web']);
+});
+
 it.each(['systemctl "$(echo x $UNKNOWN)"', 'set -- x $UNKNOWN; systemctl "$*"'])(
   'the script reader expects no space in front of an argument that may be missing: %s',
   (script) => {

@@ -98,7 +98,8 @@ function exportVariable(name: string, context: Context): void {
   context.recording.exported.add(name);
 }
 
-function assign(assignment: Assignment, expansion: WordExpansion, context: Context): void {
+/** Runs an assignment. Returns the state just before it, with the effects of a value such as `$((a = 1))`. */
+function assign(assignment: Assignment, expansion: WordExpansion, context: Context): State {
   const { name, value, append, index } = assignment;
   if (!isListedAssignment(assignment)) recordUnlistedSyntax(context, changesEnvironment);
   if (index) expansion.expand(index, 'text');
@@ -118,9 +119,11 @@ function assign(assignment: Assignment, expansion: WordExpansion, context: Conte
     !append || getVariable(expansion.state, `${name}[]`).texts.every((text) => text !== unknownText);
   const array = elements && !hasKeys && isExtendable && concatenate(`${name}[]`, elements);
   const scalar = index || lists ? unknownValue : concatenate(name, written);
-  expansion.state = assignVariable(expansion.state, name, scalar, context);
+  const expanded = expansion.state;
+  expansion.state = assignVariable(expanded, name, scalar, context);
   if (array && !array.texts.includes(unknownWords))
     expansion.state = setVariable(expansion.state, `${name}[]`, array);
+  return expanded;
 }
 
 function hasBraceExpansion({ value }: Assignment): boolean {
@@ -141,14 +144,13 @@ function declare({ name, args }: Command, state: State, context: Context): Outco
   // The shell expands all values before it assigns the first one.
   const results = items.map((item) => {
     const variable = item.type === 'Word' ? item.text : item.name;
-    const start = expansion.state;
     if (item.type === 'Word') expansion.expand(item, 'text');
-    else assign(item, expansion, context);
+    const expanded = item.type === 'Word' ? expansion.state : assign(item, expansion, context);
     // Unlike a plain assignment, `export a={x,y}` is expanded by bash to `export a=x a=y`.
     if (item.type === 'Assignment' && hasBraceExpansion(item))
       expansion.state = assignVariable(expansion.state, variable, unknownValue, context);
     const [value, array] = [variable, `${variable}[]`].map((key) => getVariable(expansion.state, key));
-    expansion.state = copyVariable(start, variable, expansion.state, variable);
+    expansion.state = copyVariable(expanded, variable, expansion.state, variable);
     return {
       variable,
       value: value ?? unknownValue,
