@@ -87,6 +87,13 @@ it.each([
 });
 
 it.each([
+  [9, ['VRRP runs on eth0, but Corosync has no link on eth0']],
+  [1, []],
+])('a unicast pair on subnet 1 whose only link is on subnet %i has the warnings %j', (subnet, warnings) => {
+  expect(translateInstances([['eth0', 'unicast']], [subnet]).warnings).toEqual(warnings);
+});
+
+it.each([
   ['eth0', ''],
   ['eth1', limited],
 ])('with facts that show the addresses of kp2pcm.yaml on %s, the plan is named %j', (device, tier) => {

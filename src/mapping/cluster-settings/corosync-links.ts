@@ -37,8 +37,9 @@ export const corosyncLinkPerInterface: Rule = {
         : `VRRP runs on ${used.join(', ')}, but Corosync has no link on ${unlinked.join(', ')}`;
     const detail =
       'If only Corosync’s network fails, the nodes lose contact, and that affects all VIPs. ' +
-      'VIPs on the other networks can become active on two nodes (split brain) or move unnecessarily. ' +
-      'With Keepalived, they were not affected.';
+      'VIPs outside that network can become active on two nodes (split brain) or move unnecessarily. ' +
+      'With Keepalived, they were not affected. If the active node is cut off from their own network but keeps ' +
+      'its carrier, Pacemaker does not move them.';
     const interfaces = `${used.length > 1 ? 'each of ' : ''}${used.join(', ')}`;
     const remedy = `list one fixed address on ${interfaces} under \`nodes\` in kp2pcm.yaml, for ${node} and in the same order for the other nodes`;
     return {

@@ -76,7 +76,7 @@ function listRisksOfMissingLinks(plan: Plan): Risk[] {
       }
     : {
         kind: 'vips-move-differently',
-        text: 'Corosync does not have a link on each network of VRRP. A failure of its network then affects the VIPs on the other networks too.',
+        text: 'Corosync does not have a link on each network of VRRP. A failure of its network then affects the VIPs outside that network too.',
       };
   return [{ ...risk, code: 'KP224', isNew: true, accepted: joinReasons(warnings) }];
 }
