@@ -86,6 +86,18 @@ it.each([
   );
 });
 
+it('the source address of the adverts shows the network of VRRP, unless it is link-local', () => {
+  const nameTier = (source, vip, link) => {
+    const render = (host) =>
+      renderVrrpInstance({ priority: 150 - host, addresses: [vip], lines: `mcast_src_ip ${source}${host}` });
+    const nodes = { lb1: { addresses: [`${link}1`] }, lb2: { addresses: [`${link}2`] } };
+    const options = { companion: parseCompanion(stringify({ nodes })) };
+    return nameFeaturesOutsideStableTier(planNodes({ lb1: render(1), lb2: render(2) }, options).plan);
+  };
+  expect(nameTier('192.0.2.', '192.0.2.10', '10.9.0.')).toBe(limited);
+  expect(nameTier('fe80::', 'fe80::10/64', '2001:db8::')).toBe('');
+});
+
 it.each([
   [9, ['VRRP runs on eth0, but Corosync has no link on eth0']],
   [1, []],

@@ -6,6 +6,7 @@ import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import {
   getAddressBitLength,
   type IpAddress,
+  isLinkLocal,
   parseIpAddress,
   toIpAddressKey,
 } from '../../keepalived/words/ip-address.ts';
@@ -144,16 +145,21 @@ function findInterfaceThatYamlAvoids(
   const { family } = link[0];
   const isNetworkKnown =
     own.length > 0 ||
-    instances.some(
-      ({ unicastPeers, addresses }) =>
-        unicastPeers.some(({ address }) => address.family === family) ||
-        addresses.some(
-          ({ address, prefixLength, device = name }) =>
-            device === name && address.family === family && prefixLength < getAddressBitLength(family),
-        ),
-    );
+    instances.flatMap(listAddressesThatShowNetwork).some((address) => address.family === family);
   const lines = first.interface.from ? [first.interface.from] : [];
   return isNetworkKnown ? { node, used: [name], unlinked: [name], lines } : undefined;
+}
+
+/** Lists the addresses of the adverts, and the VIPs with a subnet. A link-local address can be on any network. */
+function listAddressesThatShowNetwork(instance: VrrpInstance): IpAddress[] {
+  const { interface: vrrpInterface, sourceAddress, unicastPeers, addresses } = instance;
+  const vips = addresses.filter(
+    ({ address, prefixLength, device = vrrpInterface.value }) =>
+      device === vrrpInterface.value && prefixLength < getAddressBitLength(address.family),
+  );
+  return [sourceAddress.value ?? [], [...unicastPeers, ...vips].map(({ address }) => address)]
+    .flat()
+    .filter((address) => !isLinkLocal(address));
 }
 
 /**
