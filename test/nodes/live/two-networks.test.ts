@@ -1,6 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { useTemporaryDirectory } from '../../cli/cli-run.ts';
-import { renderKeepalivedConf, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import {
+  buildConfigBlock,
+  renderKeepalivedConf,
+  type Setup,
+  startKeepalived,
+  waitForVipsOnNodes,
+} from '../harness/keepalived-nodes.ts';
 import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
@@ -17,6 +23,19 @@ const setup = (node: string): Setup => ({
       lines: node === 'lb1' ? ['state MASTER'] : [],
     },
   ],
+});
+/** The client is the gateway. */
+const setupWithPing = (node: string): Setup => ({
+  lines: buildConfigBlock(
+    'vrrp_script gateway',
+    'script "/usr/bin/ping -c 1 -W 1 192.0.2.100"',
+    'interval 2',
+    'fall 2',
+  ),
+  instances: setup(node).instances.map((instance) => ({
+    ...instance,
+    lines: [...(instance.lines ?? []), ...buildConfigBlock('track_script', 'gateway')],
+  })),
 });
 const banner = 'Authorised users only';
 const migrate = 'migrate.sh --yes --peer lb2 --password-file password';
@@ -41,8 +60,8 @@ describe.skipIf(!canRunClusterTests())('a pair whose node names belong to a mana
   });
   afterAll(() => cluster?.destroy());
 
-  async function translate(yaml: string, ...options: readonly string[]): Promise<void> {
-    workplace.write({ 'keepalived.conf': renderKeepalivedConf(setup, 'lb1'), 'kp2pcm.yaml': yaml });
+  async function translate(yaml: string, options: readonly string[] = [], translated = setup): Promise<void> {
+    workplace.write({ 'keepalived.conf': renderKeepalivedConf(translated, 'lb1'), 'kp2pcm.yaml': yaml });
     const { stdout, stderr } = await workplace.kp2pcm([...options, 'keepalived.conf']);
     expect(stdout, stderr).not.toBe('');
     await cluster.writeFile('lb1', '/root/migrate.sh', stdout);
@@ -70,7 +89,7 @@ describe.skipIf(!canRunClusterTests())('a pair whose node names belong to a mana
     ['plain', ['--plain'], 'migrate.sh lb1 lb2'],
     ['full', [], migrate],
   ])('stops the %s migrate.sh, which hides the banner but no error of ssh', async (_, options, command) => {
-    await translate('{}', ...options);
+    await translate('{}', options);
     const output = await runScript(1, command);
     printedYaml = findYaml(output);
     expect(printedYaml).toMatch(/node1.*"192.0.2.1".*\n.*node2.*"192.0.2.2"/);
@@ -102,5 +121,27 @@ describe.skipIf(!canRunClusterTests())('a pair whose node names belong to a mana
     expect(settings.match(/(?<=knet_ping_timeout: )\d+/g)).toEqual(['1000', '1000']);
     await runScript(0, '/var/lib/kp2pcm/cluster/scripts/check.sh --brief');
     await expectHarmlessFailureOfManagement();
+  });
+
+  // Corosync still reaches the node on the management network, so only the check that Known faults advises moves the VIP.
+  it('moves the VIP off a node that is cut off but keeps its carrier, once it pings the gateway', async () => {
+    for (const node of cluster.nodes)
+      await cluster.writeFile(
+        node,
+        '/etc/keepalived/keepalived.conf',
+        renderKeepalivedConf(setupWithPing, node),
+      );
+    await translate('cluster: { token: 2s }', [], setupWithPing);
+    await runScript(0, migrate);
+    const [pings] = await pingDuring(cluster, 'a cut of the active node', [vip], async () => {
+      await pause(2000);
+      await cluster.runNetworkScript('ip link set port-lb1 nomaster');
+      await waitForVipsOnNodes(cluster, new Map([[vip, 'lb2']]));
+      await pause(3000);
+    });
+    expect(pings?.changes.map(([, node]) => node)).toEqual(['lb1', 'lb2']);
+    expect(pings?.longestGapMs).toBeLessThan(10_000);
+    await cluster.runNetworkScript('ip link set port-lb1 master segment');
+    await waitForVipsOnNodes(cluster, new Map([[vip, 'lb1']]));
   });
 });
