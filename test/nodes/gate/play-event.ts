@@ -23,6 +23,10 @@ const graceOfClonesMs = 60_000;
 /** Pacemaker remembers a failed action for up to five minutes, and check.sh reports it for that long. */
 const longestFailureMs = 330_000;
 
+/** Returns how long a pair may take to react to the cause of an event. */
+export const getReactionLimitMs = ({ form }: Pair): number =>
+  allowanceMs + (form.options.includes('--manage-services') ? graceOfClonesMs : 0);
+
 /** Waits until two looks in a row find no fault. Returns the faults that are left when the time is up. */
 export async function waitUntilFaultless(
   limitMs: number,
@@ -172,8 +176,9 @@ export async function playEvent(
 
   await applyStep(event.cause);
   await pause(shortestCauseMs);
-  const graceMs = tested.form.options.includes('--manage-services') ? graceOfClonesMs : 0;
-  const during = await waitUntilFaultless(allowanceMs + graceMs, () => judgeDuringCause(event, ...sides));
+  const during = await waitUntilFaultless(getReactionLimitMs(tested), () =>
+    judgeDuringCause(event, ...sides),
+  );
   during.push(...(await judgeFinding(event, sides[1])));
 
   await applyStep(event.repair);
