@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { usualConfiguration } from '../../src/collect/collect-node.ts';
 import { maskCollectedNodes } from '../../src/collect/masked-copies.ts';
 import { describeTranslation } from '../../src/pipeline/comparable-result.ts';
-import part from '../../templates/scripts/keepalived/keepalived.sh?raw';
+import part from '../../templates/scripts/keepalived/config-test.sh?raw';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from '../cli/cli-run.ts';
 import { checkOutNodes, collectFiles } from './node-in-memory.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findInstalledKeepalived } from '../daemon/judge.ts';
-import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { mismatchedPairs } from './mismatched-pairs.ts';
 
 const script = fileURLToPath(new URL('two-daemons.sh', import.meta.url));
 /**
@@ -14,128 +14,7 @@ const script = fileURLToPath(new URL('two-daemons.sh', import.meta.url));
  */
 const waitSeconds = '8';
 
-const renderInstance = (priority: number, lines = '', id = 51) =>
-  renderVrrpInstance({ id, name: 'VI_1', priority, lines, addresses: ['192.0.2.10/24'] });
-const renderAuthenticationBlock = (password: string) =>
-  `authentication {\nauth_type PASS\nauth_pass ${password}\n}`;
-const renderUnicastSettings = (sourceAddress: string, peer: string) =>
-  `unicast_src_ip ${sourceAddress}\nunicast_peer {\n${peer}\n}`;
-const renderBackupWithExtraVip = (keyword = '') =>
-  renderInstance(90, keyword).replace('{\n192', '{\n192.0.2.11/24\n192');
-
 const activeNodeCounts = { 'one holds': 1, 'both hold': 2 } as const;
-const anything = /./;
-/**
- * Test cases that confirm what kp2pcm's warnings say about nodes with mismatched configurations. Each case has a title,
- * two configurations, the number of nodes that should hold the VIP, and a pattern for Keepalived's log.
- */
-const testCases: readonly (readonly [string, string, string, 'one holds' | 'both hold', RegExp])[] = [
-  [
-    'elect one MASTER if they differ only in priority',
-    renderInstance(100),
-    renderInstance(90),
-    'one holds',
-    anything,
-  ],
-  [
-    'both become MASTER with different VIP lists',
-    renderInstance(100),
-    renderBackupWithExtraVip(),
-    'both hold',
-    /unexpected ip number count 2, expected 1/,
-  ],
-  [
-    'both become MASTER with different VIP lists, even with skip_check_adv_addr',
-    renderInstance(100, 'skip_check_adv_addr'),
-    renderBackupWithExtraVip('skip_check_adv_addr'),
-    'both hold',
-    anything,
-  ],
-  [
-    'both become MASTER with different advert_int values in VRRPv2',
-    renderInstance(100),
-    renderInstance(90, 'advert_int 2'),
-    'both hold',
-    /advertisement interval mismatch/,
-  ],
-  [
-    'elect one MASTER with different advert_int values in VRRPv3',
-    renderInstance(100, 'version 3'),
-    renderInstance(90, 'version 3\nadvert_int 2'),
-    'one holds',
-    /updated from 2000ms to 1000ms/,
-  ],
-  [
-    'both become MASTER with different VRRP versions',
-    renderInstance(100),
-    renderInstance(90, 'version 3'),
-    'both hold',
-    /wrong version/,
-  ],
-  [
-    'both become MASTER with different passwords',
-    renderInstance(100, renderAuthenticationBlock('one')),
-    renderInstance(90, renderAuthenticationBlock('two')),
-    'both hold',
-    /invalid passwd/,
-  ],
-  [
-    'elect one MASTER if the passwords differ only after the eighth character',
-    renderInstance(100, renderAuthenticationBlock('12345678a')),
-    renderInstance(90, renderAuthenticationBlock('12345678b')),
-    'one holds',
-    anything,
-  ],
-  [
-    'both become MASTER if only one uses authentication',
-    renderInstance(100),
-    renderInstance(90, renderAuthenticationBlock('two')),
-    'both hold',
-    /received a 1 auth, expecting 0/,
-  ],
-  [
-    'both become MASTER if only one uses unicast',
-    renderInstance(100),
-    renderInstance(90, renderUnicastSettings('192.0.2.2', '192.0.2.1')),
-    'both hold',
-    anything,
-  ],
-  [
-    'both become MASTER if one has a wrong unicast_peer',
-    renderInstance(100, renderUnicastSettings('192.0.2.1', '192.0.2.9')),
-    renderInstance(90, renderUnicastSettings('192.0.2.2', '192.0.2.1')),
-    'both hold',
-    anything,
-  ],
-  [
-    'both become MASTER with the same mcast_src_ip',
-    renderInstance(90, 'mcast_src_ip 192.0.2.1'),
-    renderInstance(100, 'mcast_src_ip 192.0.2.1'),
-    'both hold',
-    anything,
-  ],
-  [
-    'elect one MASTER if each also lists itself in unicast_peer',
-    renderInstance(100, renderUnicastSettings('192.0.2.1', '192.0.2.1\n192.0.2.2')),
-    renderInstance(90, renderUnicastSettings('192.0.2.2', '192.0.2.1\n192.0.2.2')),
-    'one holds',
-    anything,
-  ],
-  [
-    'both become MASTER with different virtual router IDs',
-    renderInstance(100),
-    renderInstance(90, '', 52),
-    'both hold',
-    anything,
-  ],
-  [
-    'elect one MASTER if only virtual_ipaddress_excluded differs',
-    renderInstance(100),
-    renderInstance(90, 'virtual_ipaddress_excluded {\n192.0.2.11/24\n}'),
-    'one holds',
-    anything,
-  ],
-];
 
 describe.skipIf(!findInstalledKeepalived())('two real Keepalived daemons', () => {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-daemons-'));
@@ -143,7 +22,7 @@ describe.skipIf(!findInstalledKeepalived())('two real Keepalived daemons', () =>
   afterAll(() => rmSync(folder, { recursive: true }));
 
   beforeAll(async () => {
-    const runs = testCases.map(async ([name, one, two, expected, line], index) => {
+    const runs = mismatchedPairs.map(async ([name, one, two, expected, line], index) => {
       const files = [one, two].map((text, node) => {
         const file = join(folder, `${index}-${node}.conf`);
         writeFileSync(file, text);
@@ -154,7 +33,7 @@ describe.skipIf(!findInstalledKeepalived())('two real Keepalived daemons', () =>
     await Promise.all(runs);
   }, 300_000);
 
-  it.each(testCases)('%s', (name, _one, _two, expected, line) => {
+  it.each(mismatchedPairs)('%s', (name, _one, _two, expected, line) => {
     const output = outputs.get(name) ?? '';
     expect(output.match(/^(?:one|two) holds it$/gm)).toHaveLength(activeNodeCounts[expected]);
     expect(output).toMatch(line);

@@ -70,7 +70,8 @@ function writeScriptCommand(name: ScriptName, plan: Plan): string {
   const options = {
     'migrate.sh': `--yes --password-file /root/password${devicePassword}${newMac}${standIns}`,
     'check.sh': '',
-    'rollback.sh': '--yes',
+    // The rehearsal should show what Keepalived does with the files, even if it has a split brain.
+    'rollback.sh': '--yes --accept-losses',
   };
   if (!plan.plain) return `${run} ${name} ${options[name]} 2>&1`;
   if (name === 'migrate.sh') return writeAnsweredPlainMigration(`${run} migrate.sh`);

@@ -214,6 +214,7 @@ function summarizeRollback({ plain }: Plan): string[] {
     ...formatRow(
       'Risks',
       'Failover is impossible until Keepalived runs. It uses the keepalived.conf on each node, which lacks any change that you have made only to the cluster.',
+      ...(plain ? [] : ['The script stops first if these files would cause a split brain or lack a VIP.']),
     ),
     ...formatRow('Undo', 'Run migrate.sh again.'),
   ];

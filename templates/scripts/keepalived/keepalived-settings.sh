@@ -2,7 +2,7 @@
 # such as `vrrp_instance VI_1 > priority 150`. The function fails if it cannot read the configuration.
 # It mirrors assumed-settings.ts in kp2pcm.
 node_list_keepalived_settings() { # UNIT
-  node_expand_keepalived_conf "$1" | LC_ALL=C awk -F '\t' '
+  node_list_keepalived_lines "$1" | LC_ALL=C awk -F '\t' '
     BEGIN {
       blocks = "global_defs|vrrp_(instance|sync_group|script|track_process)|(vrrp_)?track_file|virtual_server"
       lists = "virtual_(ipaddress|ipaddress_excluded|routes|rules)|track_(script|interface|file|process|bfd)|group"
@@ -13,21 +13,27 @@ node_list_keepalived_settings() { # UNIT
       statics = "static_(ipaddress|routes|rules)"
     }
     function begins(text, words) { return text ~ "^(" words ")( |$)" }
+    { place = $1; gsub(/[^\t -~]+/, "?") }
+    tolower($NF) ~ /auth.?pass/ { next }
+    NF == 3 && (begins($2, statics) || begins($2, blocks) && begins($3, keywords)) { print place "\t" $2 " > " $3 }
+    NF == 4 && begins($2, blocks) && begins($3, lists) { print place "\t" $2 " > " $3 " > " $4 }'
+}
+
+# Prints each statement of keepalived.conf, without quotes and extra spaces. Its place and the heads of the blocks
+# around it come first. Tabs separate these fields. The output has the passwords, and must stay on the node.
+node_list_keepalived_lines() { # UNIT
+  node_expand_keepalived_conf "$1" | LC_ALL=C awk -F '\t' '
     function add(text) {
-      gsub(/"/, "", text); gsub(/[ \t]+/, " ", text); gsub(/^ | $/, "", text); gsub(/[^ -~]+/, "?", text)
+      gsub(/"/, "", text); gsub(/[ \t]+/, " ", text); gsub(/^ | $/, "", text)
       if (text == "") return
       last = text
-      if (depth < 1 || depth > 2 || tolower(text) ~ /auth.?pass/) return
-      if (depth == 1 && begins(open[1], statics)) print $1 "\t" open[1] " > " text
-      if (!begins(open[1], blocks)) return
-      if (depth == 1 && begins(text, keywords)) print $1 "\t" open[1] " > " text
-      if (depth == 2 && begins(open[2], lists)) print $1 "\t" open[1] " > " open[2] " > " text
+      print $1 blocks[depth + 0] "\t" text
     }
     {
       rest = substr($0, length($1) + 2)
       while (match(rest, /^("[^"]*"|[^"{}])*[{}]/)) {
         add(substr(rest, 1, RLENGTH - 1))
-        if (substr(rest, RLENGTH, 1) == "{") open[++depth] = last; else if (depth > 0) depth--
+        if (substr(rest, RLENGTH, 1) == "{") { depth++; blocks[depth] = blocks[depth - 1] "\t" last } else if (depth > 0) depth--
         last = ""
         rest = substr(rest, RLENGTH + 1)
       }

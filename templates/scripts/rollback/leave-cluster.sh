@@ -2,6 +2,7 @@ own_resources='' foreign_resources=''
 left_out=     # The unreachable nodes that the option --without excludes from the rollback.
 control_node= # The node on which the rollback runs its Pacemaker commands. It is empty if Pacemaker runs nowhere.
 cluster_choice=keep
+live_resources= # The resources of the running cluster, as XML.
 
 # Finds a node where Pacemaker answers, preferably this one. A Pacemaker that has just started gets 20 s to answer.
 find_node_running_pacemaker() {
@@ -26,7 +27,8 @@ read_cluster_resources() {
   local node id listed=''
   find_cib_ids_of_earlier_plans
   if [[ -n $control_node ]]; then
-    listed=$(on_node "$control_node" cibadmin --query --scope resources | node_extract_resource_ids)
+    live_resources=$(on_node "$control_node" cibadmin --query --scope resources)
+    listed=$(node_extract_resource_ids <<<"$live_resources")
   else
     for node in "${reachable_nodes[@]}"; do listed+=" ${facts["$node resource"]:-}"; done
   fi

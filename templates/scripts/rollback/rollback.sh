@@ -10,6 +10,7 @@ usage: bash rollback.sh [OPTION]...
   --keep-cluster      keep the cluster running, without the VIPs
   --destroy-cluster   destroy the cluster, if migrate.sh created it
   --without NODE      roll back although NODE cannot be reached; can be repeated
+  --accept-losses     roll back even if that causes a split brain, or takes a VIP or your own resource down
   --dry-run           print the commands without running them or contacting a node
   --yes               do not ask for confirmation
   --help              show this help
@@ -44,42 +45,31 @@ should_keepalived_run() { # NODE
   has_unit_property_in_backup "$1" ActiveState=active && ! run_hook_or_default stays_out false "$1"
 }
 
-named_vips=() # The VIPs that a text search finds in Keepalived's files or the backup. It misses other IP notations.
+named_vips=() # The VIPs that keepalived.conf has on all nodes that can hold them.
 is_vip_in_keepalived_config() { [[ " ${named_vips[*]} " == *" $1 "* ]]; }
 
-check_keepalived_can_take_vips() {
-  local resource names unnamed=
-  query_nodes "${reachable_nodes[*]}" node_check_keepalived_unit_and_config "$KEEPALIVED_UNIT" "$WORK_DIR/backup" "${vip_keys[@]%%\%*}"
-  print_messages_from_nodes
-  exit_if_problems_found "Nothing has been changed."
-  names=$(awk '$2 == "names" { print tolower($3) }' <<<"$node_output")
-  for resource in "${resources[@]}"; do
-    if grep -qxF "${parameter_of["$resource ip"]}" <<<"$names"; then
-      named_vips+=("$resource")
-    elif [[ " ${former_vips[*]} " != *" $resource "* ]]; then # A former VIP was removed on purpose.
-      unnamed+="${plan["address $resource"]} "
-    fi
-  done
-  if [[ -n $unnamed ]]; then
-    warn "Keepalived's configuration does not mention ${unnamed% }. A VIP that Keepalived does not take is down after" \
-      "the rollback. First install the configuration from which this script was generated."
-  fi
+# True if the rollback starts no Keepalived, and takes no VIP from Pacemaker. The files then change nothing.
+is_keepalived_in_charge() {
+  local node
+  for node in "${reachable_nodes[@]}"; do runs_keepalived "$node" || return 1; done
+  [[ -z $control_node || -z $own_resources ]] || is_in_maintenance_mode
 }
 
-# Checks that Keepalived is installed, and reports the errors of keepalived --config-test that are new since the backup.
-node_check_keepalived_unit_and_config() { # UNIT BACKUP-DIRECTORY VIP...
-  local state
-  state=$(systemctl show --property=LoadState "$1")
-  # systemd reports a masked unit as masked even if its package is gone. So also look for the keepalived program.
-  if [[ $state != *=loaded ]] && ! { [[ $state == *=masked ]] && command -v keepalived >/dev/null; }; then
-    echo "problem the unit $1 does not exist, so it cannot take the VIPs. Is the package installed?"
-    return 0
-  fi
-  node_test_keepalived_config "$1" | grep -vxFf <(cat "$2/$this_node/complaints" 2>/dev/null || true) | sed -E '
-    s/^/warn Keepalived complains about its configuration: /
-    /missing|No VIP|must be set|[Nn]on-existent|Unknown interface/s/^warn/problem/' || true
-  # Print each VIP that appears in a file under /etc/keepalived, or in the `ip addr` output saved before the migration.
-  grep -RhowsiF -f <(printf '%s\n' "${@:3}") /etc/keepalived "$2"/*/addresses | sort -u | sed 's/^/names /' || true
+refuse_rollback_with_losses() {
+  local kind text losses=0
+  find_rollback_obstacles "$live_resources" "${planned_ids[*]} $earlier_ids"
+  while read -r kind text; do
+    case $kind in
+      takes) named_vips+=("$text") ;;
+      problem | warn) "$kind" "$text" ;;
+      loss | doubt | added)
+        if [[ $kind != added ]] && is_keepalived_in_charge; then continue; fi
+        if [[ -n ${option["accept-losses"]:-} ]]; then warn "$text."; else problem "$text." && losses=$((losses + 1)); fi
+        ;;
+    esac
+  done <<<"$rollback_obstacles"
+  if ((losses < problems)); then exit_if_problems_found "Nothing has been changed."; fi
+  exit_if_problems_found "Nothing has been changed. To roll back in spite of that, add --accept-losses."
 }
 
 # A node that gets the order passes it on through the cluster, for a node whose connection has just broken.
@@ -232,6 +222,7 @@ report_stopped_rollback() {
 }
 
 main() {
+  local name
   parse_options "$@"
   validate_option without "${nodes[*]}"
   read_plan
@@ -255,9 +246,8 @@ main() {
     if [[ -e $WORK_DIR/rollback-begun ]]; then report_what_is_continued; fi
     check_unreachable_nodes
     decide_whether_to_keep_cluster
+    refuse_rollback_with_losses
     warn_of_manually_added_cib_elements
-    check_keepalived_can_take_vips
-    warn_if_keepalived_will_drop_packets
     record_existing_split_brain
     run_hook rollback_checks
     confirm "Keepalived will take the VIPs back, and this script will $cluster_choice the cluster." ' Nothing has been changed.'
@@ -265,7 +255,7 @@ main() {
     trap 'exit 130' INT
     trap 'exit 143' TERM
     # check.sh advises the rerun with these options.
-    write_state_file rollback-begun "${option["keep-cluster"]:+ --keep-cluster}${option["destroy-cluster"]:+ --destroy-cluster}"
+    write_state_file rollback-begun "$(for name in keep-cluster destroy-cluster accept-losses; do printf %s "${option[$name]:+ --$name}"; done)"
   fi
   say "== maintenance mode"
   run_hook before_maintenance

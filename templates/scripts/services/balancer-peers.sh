@@ -29,21 +29,9 @@ compare_virtual_servers_of_peers() {
 # Prints the place of each setting of the load balancer, a tab, and the setting with the blocks around it.
 node_list_virtual_server_settings() { # UNIT
   local lines
-  if ! lines=$(node_expand_keepalived_conf "$1"); then echo 'has a keepalived.conf that this script cannot read' && return 0; fi
+  if ! lines=$(node_list_keepalived_lines "$1"); then echo 'has a keepalived.conf that this script cannot read' && return 0; fi
   awk -F '\t' '
-    function add(text) {
-      gsub(/"/, "", text); gsub(/[ \t]+/, " ", text); gsub(/^ | $/, "", text)
-      if (text == "" || text ~ /^password /) return
-      last = open[depth + 0] text
-      if (last ~ /^(virtual_server|SSL|global_defs > lvs_(sync_daemon|timeouts))/) print $1 "\t" last
-    }
-    {
-      rest = substr($0, length($1) + 2)
-      while (match(rest, /^("[^"]*"|[^"{}])*[{}]/)) {
-        add(substr(rest, 1, RLENGTH - 1))
-        if (substr(rest, RLENGTH, 1) == "{") open[++depth] = last " > "; else if (depth > 0) depth--
-        rest = substr(rest, RLENGTH + 1)
-      }
-      add(rest)
-    }' <<<"$lines"
+    { setting = substr($0, length($1) + 2); gsub(/\t/, " > ", setting) }
+    $NF !~ /^password / && setting ~ /^(virtual_server|SSL|global_defs > lvs_(sync_daemon|timeouts))/ { print $1 "\t" setting }
+  ' <<<"$lines"
 }

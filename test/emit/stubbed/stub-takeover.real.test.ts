@@ -159,11 +159,11 @@ describe('a pair without vrrp_strict in its plan', () => {
     ]);
   });
 
-  it('gets a warning from rollback.sh if keepalived.conf now has vrrp_strict, so that Keepalived would drop packets', () => {
+  it('is not rolled back if keepalived.conf now has vrrp_strict, so that Keepalived would drop packets', () => {
     const world = simulateNodes(plan, strictPair);
     world.setKeepalivedUnitState('inactive', 'disabled');
     expect(world.runScript('rollback.sh', []).output).toMatch(
-      /lb1: because of vrrp_strict in \S+:2, Keepalived will drop all packets[\s\S]*Add --yes/,
+      /on lb1 has vrrp_strict.* drops all packets to 192\.0\.2\.1,[\s\S]*Nothing has been changed/,
     );
   });
 

@@ -289,7 +289,7 @@ answer_call() { # ARGUMENT...
 # is the query and the simulated state. This saves time, because many test runs begin with the same steps.
 answer_again() { # "NODE NODE..." COMMAND...
   local asked="$*" file
-  if [[ " node_print_facts node_run_preflight_checks node_check_keepalived_unit_and_config " != *" $2 "* ]]; then return 1; fi
+  if [[ " node_print_facts node_run_preflight_checks " != *" $2 "* ]]; then return 1; fi
   for file in "$STUB_WORLD"/{addresses,planned,primitives,maintenance-mode,pins,split} \
     "$STUB_WORLD"/{on/*,boot/*,corosync/*/*,stored/*,work/backup/*/complaints}; do
     if [[ -s $file ]]; then asked+=" $file $(<"$file")"; fi

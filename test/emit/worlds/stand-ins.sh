@@ -30,6 +30,7 @@ stand_in() { # PROGRAM ARGUMENT...
     # nodes run on one machine.
     flock) [[ $1 != -n || ! -e $STUB_WORLD/locked ]] ;;
     ip)
+      if [[ $* == '-o route show proto kernel '* ]]; then answer "networks-$STUB_NODE" && return 0; fi
       device="$* "
       device=${device#* dev }
       device=${device%% *}
@@ -158,6 +159,12 @@ on_this_node() { # NODE COMMAND...
 sleep() {
   stand_in sleep "$@"
   SECONDS=$((SECONDS + 1))
+}
+
+# Unless a test gives a node a keepalived.conf, rollback.sh and check.sh find one that has the VIPs of the plan.
+assume_planned_keepalived_conf() {
+  if [[ -e $STUB_WORLD/etc/$STUB_NODE/keepalived.conf ]]; then return 0; fi
+  node_expand_keepalived_conf() { sed 's/^/planned.conf\t/' "$STUB_WORLD/planned.conf"; }
 }
 
 # The simulated nodes lose no power. power-loss.real.test.ts uses a real file system.

@@ -13,6 +13,7 @@ import { dirname, join } from 'node:path';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { replaceMain } from '../../script-loader.ts';
+import { renderVrrpInstance } from '../../vrrp-instance.ts';
 
 const stubFunctions = readFileSync(new URL('stand-ins.sh', import.meta.url), 'utf8');
 
@@ -102,6 +103,7 @@ function adaptScriptToStubs(script: string): string {
       .replace('[[ -d /etc/pve ]]', '[[ -d $STUB_WORLD/etc/$STUB_NODE/pve ]]')
       .replace(/^(node_remove_drop_in\(\) \{).*$/m, '$1\n  set -- "$STUB_WORLD/files/$STUB_NODE$$1"')
       .replaceAll('{file:-/etc/keepalived/', '{file:-$STUB_WORLD/etc/$STUB_NODE/')
+      .replace(/^node_describe_vrrp_instances\(\) \{.*$/m, '$&\n  assume_planned_keepalived_conf')
       .replace('print_launcher /usr/', 'print_launcher $STUB_WORLD/files/$STUB_NODE/usr/')
       .replaceAll('/run/kp2pcm-quiet-start', '$STUB_WORLD/quiet-$STUB_NODE')
       .replace('/run/resource-agents/kp2pcm/heartbeat', '$STUB_WORLD/heartbeat')
@@ -204,6 +206,10 @@ export class StubWorld {
       renderMigrationScripts(plan).map(({ name, text }) => [name, adaptScriptToStubs(text)] as const);
     scriptsByPlan.set(plan, scripts);
     for (const [name, text] of scripts) writeFileSync(join(this.folder, 'scripts', name), text);
+    const instances = plan.instances.map(({ name, addresses }) =>
+      renderVrrpInstance({ name, addresses: addresses.map(({ address }) => address) }),
+    );
+    this.writeFile('planned.conf', instances.join(''));
   }
 
   /** Returns the content of the stubs' file `addresses` for the case that the given node holds all VIPs of the plan. */

@@ -155,12 +155,12 @@ describe.skipIf(!canRunClusterTests())('on nodes that differ from what the plan 
     expect(await doesVipAnswer()).toBe(true);
   });
 
-  it('rollback.sh warns if keepalived.conf now has vrrp_strict', async () => {
+  it('rollback.sh stops if keepalived.conf now has vrrp_strict', async () => {
     await uploadScripts(open);
     await writeConfigurations(strict);
     const unconfirmed = 'KP_WORK_DIR=/var/lib/kp2pcm/live bash /root/migration/rollback.sh 2>&1';
     expect(requireExitStatus(1, await cluster.tryRun('lb1', unconfirmed))).toMatch(
-      /lb1: because of vrrp_strict in .* Keepalived will drop all packets[\s\S]*Add --yes/,
+      /on lb1 has vrrp_strict.* drops all packets[\s\S]*Nothing has been changed/,
     );
     await writeConfigurations(open);
   });
