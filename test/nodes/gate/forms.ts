@@ -1,4 +1,5 @@
 // The clusters of the gate. Except for `nfs` and `lvs`, they have Debian's nginx, a check script and notify scripts.
+import { createHash } from 'node:crypto';
 import { isIPv4, isIPv6 } from 'node:net';
 import type { NamedUnit } from '../../../src/keepalived/node-facts.ts';
 import { buildConfigBlock, type Instance, renderKeepalivedConf } from '../harness/keepalived-nodes.ts';
@@ -35,6 +36,8 @@ export interface Form {
   /** The text of the check script, and the lines of its vrrp_script. */
   readonly check?: string;
   readonly checkSettings?: readonly string[];
+  /** True if the check script and the notify script work only with `commandPassword` among their arguments. */
+  readonly needsPassword?: true;
   /** A disk that all nodes share. Such a form has the events and the judge of the directory nfs. */
   readonly disk?: typeof sharedDisk;
   /** True if the nodes are LVS directors. Such a form has the events and the judge of the directory lvs. */
@@ -92,9 +95,19 @@ WantedBy=multi-user.target
 
 const request = 'wget -q -T 2 -t 1 -O /dev/null http://127.0.0.1/';
 const trackScript = buildConfigBlock('track_script', 'check_web');
-const notifyScripts = ['master', 'backup', 'fault', 'stop'].map(
-  (role) => `notify_${role} "/etc/keepalived/role.sh ${role.toUpperCase()}"`,
-);
+const listNotifyScripts = (moreArguments = ''): string[] =>
+  ['master', 'backup', 'fault', 'stop'].map(
+    (role) => `notify_${role} "/etc/keepalived/role.sh ${role.toUpperCase()}${moreArguments}"`,
+  );
+const notifyScripts = listNotifyScripts();
+
+export const commandPassword = 'Marten52creek';
+export const vrrpPassword = 'Otter81a';
+const passwordOption = ` --password ${commandPassword}`;
+
+/** Returns a line that ends a script unless an argument is the password. The script itself has only a checksum. */
+const requirePassword = (argument: string): string =>
+  `[ "$(printf %s "${argument}" | sha256sum)" = '${createHash('sha256').update(commandPassword).digest('hex')}  -' ] || exit 1\n`;
 
 const restartingCheck = `if ! pidof nginx >/dev/null; then
   systemctl start nginx
@@ -103,14 +116,17 @@ const restartingCheck = `if ! pidof nginx >/dev/null; then
 fi`;
 
 /** Returns two instances in a sync group, with unicast, nopreempt, an IPv6 VIP, a route and a tracked second link. */
-const buildSyncGroup = (...nodes: readonly string[]): Omit<Form, 'options' | 'check' | 'checkSettings'> => ({
+const buildSyncGroup = (
+  nodes: readonly string[],
+  linesOfFirstInstance: readonly string[],
+): Omit<Form, 'options' | 'check' | 'checkSettings'> => ({
   nodes,
   hasSecondNetwork: true,
   services: [web, { ...web, vip: '192.0.2.51' }, webOnIpv6],
   route,
   globalLines: buildConfigBlock('vrrp_sync_group WEB', ...buildConfigBlock('group', 'VI_1', 'VI_2')),
   listInstanceLines: (node) =>
-    [[...trackScript, ...notifyScripts], buildConfigBlock('track_interface', 'eth1')].map((lines) => [
+    [[...trackScript, ...linesOfFirstInstance], buildConfigBlock('track_interface', 'eth1')].map((lines) => [
       'nopreempt',
       ...buildConfigBlock('unicast_peer', ...nodes.filter((peer) => peer !== node).map(getOwnAddress)),
       ...lines,
@@ -126,13 +142,20 @@ export const forms: Readonly<Record<string, Form>> = {
     listInstanceLines: () => [[...trackScript, ...notifyScripts]],
   },
   'three-nodes': {
-    ...buildSyncGroup('lb1', 'lb2', 'lb3'),
+    ...buildSyncGroup(['lb1', 'lb2', 'lb3'], notifyScripts),
     options: [],
     check: restartingCheck,
     checkSettings: ['interval 3', 'timeout 10'],
   },
   quorum: {
-    ...buildSyncGroup('lb1', 'lb2'),
+    ...buildSyncGroup(
+      ['lb1', 'lb2'],
+      [
+        ...listNotifyScripts(passwordOption),
+        ...buildConfigBlock('authentication', 'auth_type PASS', `auth_pass ${vrrpPassword}`),
+      ],
+    ),
+    needsPassword: true,
     options: [],
     usesMainCommand: true,
     settings: { cluster: { 'quorum-device': 'lb3' } },
@@ -259,7 +282,7 @@ export const forms: Readonly<Record<string, Form>> = {
 };
 
 export function listKeepalivedFiles(form: Form, node: string): Record<string, string> {
-  const { disk } = form;
+  const { disk, needsPassword } = form;
   const vips = [...form.services.map(({ vip }) => vip), ...(form.strictVip ? [form.strictVip] : [])];
   const linesOfFirstInstance = [
     ...vips.filter(isIPv6).flatMap((vip) => buildConfigBlock('virtual_ipaddress_excluded', `${vip}/64`)),
@@ -279,7 +302,9 @@ export function listKeepalivedFiles(form: Form, node: string): Record<string, st
     ...(form.checkSettings
       ? buildConfigBlock(
           'vrrp_script check_web',
-          'script /etc/keepalived/check_web.sh',
+          needsPassword
+            ? `script "/etc/keepalived/check_web.sh${passwordOption}"`
+            : 'script /etc/keepalived/check_web.sh',
           ...form.checkSettings,
         )
       : []),
@@ -287,8 +312,10 @@ export function listKeepalivedFiles(form: Form, node: string): Record<string, st
   ];
   return {
     '/etc/keepalived/keepalived.conf': renderKeepalivedConf({ lines, instances }, node),
-    ...(form.check && { '/etc/keepalived/check_web.sh': `#!/bin/bash\n${form.check}\n` }),
+    ...(form.check && {
+      '/etc/keepalived/check_web.sh': `#!/bin/bash\n${needsPassword ? requirePassword('$2') : ''}${form.check}\n`,
+    }),
     ...(disk && { '/etc/fstab': `${disk.device} ${disk.directory} ${disk.type} noauto 0 0\n` }),
-    '/etc/keepalived/role.sh': `#!/bin/sh\necho "$(cut -d ' ' -f 22 /proc/$$/stat) $$ $1" >>${roleFile}\n`,
+    '/etc/keepalived/role.sh': `#!/bin/sh\n${needsPassword ? requirePassword('$3') : ''}echo "$(cut -d ' ' -f 22 /proc/$$/stat) $$ $1" >>${roleFile}\n`,
   };
 }

@@ -12,7 +12,8 @@ export function drawSteps(name: string, seed: number): readonly string[] {
   const shuffle = (events: readonly string[]): readonly string[] =>
     toShuffled(events, createSeededRandom(seed));
   if (forms[name]?.balances) return [...shuffle(listLvsEvents()), ...closingLvsSteps];
-  return [...shuffle(forms[name]?.disk ? listNfsEvents() : listEvents(name)), ...closingSteps];
+  const drift = forms[name]?.needsPassword ? ['drifted-keepalived-conf'] : [];
+  return [...shuffle(forms[name]?.disk ? listNfsEvents() : listEvents(name)), ...drift, ...closingSteps];
 }
 
 export function playForm(form: Form, steps: readonly string[], release?: string): Promise<string[]> {

@@ -5,10 +5,12 @@ import { LiveCluster, pause } from '../harness/live-cluster.ts';
 import { requireExitStatus } from '../harness/plain-scripts.ts';
 import type { RequestCounts } from '../harness/web-servers.ts';
 import { printLine } from '../prove/watch.ts';
+import { refuseRollbackAfterDrift } from './drifted-configuration.ts';
 import { brokenService } from './event.ts';
 import { events } from './events.ts';
 import { type Form, getPeer, listMachines, listNodes } from './forms.ts';
 import { getActiveNode, judgeServer } from './judge.ts';
+import { listLeakedPasswords } from './leaked-passwords.ts';
 import { countRequestsDuring, describeGaps } from './lost-requests.ts';
 import { Pair } from './pair.ts';
 import {
@@ -101,6 +103,7 @@ async function playStep(step: string, pairs: Pairs, release?: string): Promise<s
       ...(await runScriptUnderRequests(pairs, 'rollback.sh', run)),
       ...(await waitForRecovery(tested)),
     ]);
+  if (step === 'drifted-keepalived-conf') return refuseRollbackAfterDrift(tested);
   if (step === 'rollback-after-failover') return rollBackAfterFailover(pairs);
   if (step === 'rollback-with-late-keepalived') return rollBackWithLateKeepalived(pairs);
   return playEvent(...parseEventStep(step, events), witness, tested);
@@ -123,9 +126,11 @@ export async function playRound(form: Form, steps: readonly string[], release?: 
     await witness.runOnAll('systemctl disable --now pacemaker corosync pcsd pcsd-ruby');
     await Promise.all([witness.startKeepalived(), tested.startKeepalived()]);
     await copyOutputToNode(tested.cluster, 'lb1', files);
-    return await playSteps(['migrate', ...steps], [witness, tested], (step) =>
-      playStep(step, { witness, tested }, release),
-    );
+    return await playSteps(['migrate', ...steps], [witness, tested], async (step) => [
+      ...(await playStep(step, { witness, tested }, release)),
+      // The logs of a cluster that an earlier release has made still have the password.
+      ...(form.needsPassword && !release ? await listLeakedPasswords(tested) : []),
+    ]);
   } finally {
     await Promise.all(clusters.map((cluster) => cluster.destroy()));
   }
