@@ -147,6 +147,8 @@ wait_for_keepalived_vips() { # RESOURCE...
   [[ -z $missing_vips ]]
 }
 
+elections_end=0 # By this value of SECONDS, a Keepalived that hears no adverts has become MASTER.
+
 # Starts Keepalived on the active nodes first, so that the VIPs stay where they are, and then on the other nodes.
 return_vips_to_keepalived() {
   local node resource up=("${!holders[@]}" "${!placeholders[@]}") start=(systemctl start)
@@ -162,6 +164,7 @@ return_vips_to_keepalived() {
     if should_keepalived_run "$node"; then run on_node "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
     if has_unit_property_in_backup "$node" UnitFileState=enabled; then run on_node "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi
   done
+  elections_end=$((SECONDS + TAKEOVER + 1))
   end_boot_gap
   if wait_for_keepalived_vips "${up[@]}"; then return 0; fi
   for resource in "${named_vips[@]}"; do
@@ -175,6 +178,8 @@ return_vips_to_keepalived() {
 
 verify_rollback() {
   local resource node place reason absent='' split=''
+  # A split brain that the files do not show, as through a firewall, begins only then.
+  while ((SECONDS < elections_end)); do sleep 0.5; done
   wait_for_keepalived_vips "${named_vips[@]}" || true
   remove_temporary_vips_from_lo all
   collect_node_facts

@@ -121,6 +121,17 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
     expect(await cluster.findNodesWithAddress('192.0.2.61')).toEqual(['lb2']);
   });
 
+  it('is not rolled back while keepalived.conf on the nodes lacks that VIP', async () => {
+    const { exitCode, stderr } = await workstation.tryKp2pcm(['run', 'migration/rollback.sh']);
+    expect([exitCode, stderr]).toEqual([
+      1,
+      expect.stringContaining('keepalived.conf on lb2 lacks 192.0.2.61,'),
+    ]);
+    await cluster.runOnAll(
+      "sed -i '/192.0.2.60.24 dev eth0/a 192.0.2.61/24 dev eth0' /etc/keepalived/keepalived.conf",
+    );
+  });
+
   it('fails over when a check fails and fails back, with no VIP ever on two nodes', async () => {
     const results = await pingDuring(cluster, 'a check fails', addresses, async () => {
       await cluster.run('lb1', 'touch /root/bad');

@@ -129,6 +129,8 @@ export function testAdvisedPairOn(manager: NetworkManager, imitation: Imitation)
     await translate();
     expect(await countFailedRequests('run', 'migration/migrate.sh')).toMatchObject({ failed: 0 });
     expect(await cluster.findNodesWithAddress('192.0.2.51')).toEqual(['lb1']);
+    for (const node of pair)
+      await cluster.run(node, `sed -i '/${vip}.24 dev eth0/a 192.0.2.51/24' /etc/keepalived/keepalived.conf`);
   });
 
   it('is rolled back without a failed request, and leaves no failed unit', async () => {
