@@ -113,6 +113,25 @@ const afterOption = (programs: string, letter: string, exceptions?: string): Pas
   ...buildPasswordPatterns(String.raw`\b(?:${programs})\S*\s(?:[^|;&]*?\s)??'?-${letter}`, 'g', exceptions),
 });
 
+/** Matches a value that only says whether there is a secret. */
+export const switchValuePattern = String.raw`yes|no|true|false|on|off|none|\d|%s`;
+
+/** Describes a password after a text that is also common without one, so that fewer values count. */
+const afterText = (sign: string, { source, flags }: RegExp, exceptions = '[|&;>)]'): PasswordForm => ({
+  sign,
+  ...buildPasswordPatterns(
+    source,
+    flags,
+    String.raw`${placeholderPattern}|${otherArgumentPattern}|[~.]/|(?:${switchValuePattern})(?![^\s"';&])|${exceptions}`,
+  ),
+});
+
+const secretName = String.raw`(?:(?<!by)pass(?:w(?:or)?d|phrase)?|pwd?|psk|secret|token|auth|credentials?|creds|community|(?:api|access|secret|[_-])key|hook(?:_?url)?)_?\d*`;
+
+const afterSecretName = (start: string, end: string): PasswordForm =>
+  afterText(secretName, new RegExp(start + secretName + end, 'gi'));
+
+/** All outputs use this list: the plan, the messages, the reports, the page and the copies of `kp2pcm collect`. */
 export const passwordForms: readonly PasswordForm[] = [
   afterName(String.raw`(?:^|[\s"'])--?[\w-]*`, passwordNamePattern, String.raw`(?:=|\s+)`),
   afterName(String.raw`\b\w*`, `${passwordNamePattern}|rediscli_auth`, '='),
@@ -174,12 +193,52 @@ export const passwordForms: readonly PasswordForm[] = [
   afterOption('sshpass|fence_|mongo|rabbitmqadmin|cqlsh|(?:az|docker|podman) login', String.raw`p\s*`),
   afterOption(String.raw`ipmitool|sqlcmd|mosquitto_(?:pub|sub|rr)|check_ldaps?(?![\w.-])`, String.raw`P\s*`),
   afterOption('ldap', String.raw`w\s*`),
+  // An assignment in a shell or a URL, the default of a variable, and a setting in another language.
+  afterSecretName('', String.raw`(?:=(?:"?\$\{\w+:[-=])?(?!=)|:[-=])`),
+  afterSecretName('', String.raw`(?<!\$\{?\w{1,40}|//[\w.-]{1,99})\\?["']?\]?(?: *: *| +=>? *|=> *)`),
+  afterSecretName(String.raw`^\s*(?:my |our )?\$\w*`, ' += *'),
+  afterText(secretName, /(?:password|passwd|secret|token)_(?!file|path|dir|url|cmd|ttl)\w{1,80}=/gi),
+  // KEY often names a file or an entry of a database. A secret has six characters or more, mixes letters with digits or
+  // the two cases, and is no path.
+  afterText(
+    'key=',
+    /(?:^|[\s;])(?:KEY|key)=(?=["']?(?=[^\s"';]*(?:[a-z][A-Z]|\d[a-zA-Z]|[a-zA-Z]\d))[^\s"'/:.;$`]{6,}(?![^\s"';]))/g,
+  ),
+  afterText(
+    'auth|pass|bearer',
+    /\b(?:auth[_-]?pass\w*|masterauth|requirepass|bearer|login\s+\S+\s+password)[ \t]+/gi,
+  ),
+  // This is a command of Redis or an option, and not the end of a path or of a name.
+  afterText('auth', /(?:(?<![\w$/.-])|\s--?(?:\w{1,20}-){0,3})AUTH +(?!weight\b| )/gi),
+  afterText('pass|key ', /\bpassword(?:\s+|\()(?=\\?')|^[\s#!]*(?:password|key +\d+) +(?=\S+\s*$)/gi),
+  afterText('login|auth', /(?:\.login|\bauth ?= ?)\([^,()]*, *(?=["'])/g),
+  // The program may be unknown, or in a variable. After a user, -p is a password, unless it has the form of a port.
+  afterText(
+    '-p',
+    /(?:[\s"']-u|\$\{?\w*(?:MYSQL|MARIA))[^|;&]{0,200}?\s-p(?!\s)/g,
+    String.raw`\d{1,5}(?![^\s"';])`,
+  ),
+  afterText('-p', /\s-u ?[^\s|;&]{1,99}(?: -[a-zA-Z] [^\s|;&]{1,99}){0,4} -p +(?![\d:]{1,11}(?![^\s"';]))/g),
+  afterText('redis|valkey', /\$\{?\w*(?:REDIS|VALKEY|redis|valkey)[^|;&]{0,200}?\s-a\s+/g),
+  ...[...'cAX'].map((letter) =>
+    afterText('snmp', new RegExp(String.raw`\bsnmp\w+\s(?:[^|;&]{0,200}?\s)??-${letter}\s*`, 'g')),
+  ),
+  afterText('sendemail', /\bsend[eE]mail\s[^|;&]{0,200}?-xp\s+/g),
+  afterText('fs_cli|alias', /\bfs_cli\s[^|;&]{0,200}?-p\s+|\bmc\s+alias\s+set\s+\S+\s+[^\s:]+:\S+\s+\S+\s+/g),
+  afterText('<<<', /\b(?:kinit|cryptsetup|chpasswd)\b[^|;&<]{0,200}<<<\s*/g),
+  afterText(String.raw`https?\s`, /\bhttps?\s[^|;&]{0,200}?-(?:a|-auth)[\s=]+["']?[^\s:"']+:/g),
+  // A line of .pgpass, but not the groups of an IPv6 address.
+  afterText(String.raw`:[\d*]+:`, /[\w*]:(?:\d{4,5}|\*):(?!(?:[\da-fA-F]{1,4}:){2})[\w*-]+:[\w*-]+:/g),
+  // The command LOGIN of IMAP follows a tag, such as a1.
+  { sign: 'login', pattern: /((?:^|["'])(?:\.|[a-zA-Z]\d{0,4}) LOGIN \S+ )[^\s"'\\]+/g },
+  // A hash of crypt(3), as in /etc/shadow.
+  { sign: String.raw`\$\w+\$`, pattern: /(\$(?:[1567]|2[abxy]|g?y|apr1)\$)[\w./=]+\$[\w./$]+/g },
+  {
+    sign: 'sudo|kinit|cryptsetup|chpasswd|stdin',
+    pattern:
+      /(\becho\s+(?:-n\s+)?["']?)[^\s"'$][^\s"']*(?=["']?\s*\|\s*(?:sudo\s+-S|kinit|cryptsetup|chpasswd|[^|]*--(?:password-)?stdin))/g,
+  },
 ];
-
-const mayIntroducePassword = new RegExp(
-  String.raw`[\s']-|[=:]|["\s](?:pass|pwd|secret|token)\s|(?:clustercheck|identified|radtest|${oraclePrograms})\s`,
-  'i',
-);
 
 export const passwordSigns: string = [...new Set(passwordForms.map(({ sign }) => sign))].join('|');
 
@@ -187,9 +246,7 @@ const anyPasswordSign = new RegExp(passwordSigns, 'i');
 
 /** Masks the passwords in a command line, as far as they can be recognised from options and variable names. */
 export function maskCommandPasswords(line: string): string {
-  // Return early if the line has no option, assignment or word that could introduce a password. This is true of most
-  // lines, and it saves compiling and running the slower regular expressions.
-  if (!mayIntroducePassword.test(line)) return line;
+  // Most lines have no sign of a password. That saves compiling and running the slower regular expressions.
   if (!anyPasswordSign.test(line)) return line;
   return passwordForms.reduce((text, { pattern }) => text.replace(pattern, `$1${maskedSecret}`), line);
 }

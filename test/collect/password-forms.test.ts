@@ -27,6 +27,15 @@ it.each([
   'smbclient -U mon%hunter2 -L localhost',
   'radtest mon hunter2 localhost 0 hunter2',
   'radtest -x -t chap mon hunter2 localhost 0 hunter2',
+  'snmpget -v2c -c hunter2 192.0.2.1 sysUpTime.0',
+  'snmpwalk -v3 -A hunter2 -X hunter2 192.0.2.1',
+  'curl http://localhost/health?auth=hunter2',
+  'env DB_PW=hunter2 COMMUNITY=hunter2 probe',
+  'redis-cli AUTH hunter2',
+  'fs_cli -p hunter2 -x status',
+  'http -a admin:hunter2 :8080/health',
+  '/opt/probe -umon -phunter2',
+  '/opt/probe -u mon -h db -p hunter2',
 ])('only the password is masked in a message, a copy and the arguments of: %s', (line) => {
   const split = (text: string) => (text.match(/"[^"]*"|\S+/g) ?? []).map((word) => word.replaceAll('"', ''));
   const masked = line.replaceAll('hunter2', maskedSecret);
@@ -51,9 +60,23 @@ it.each([
   'sqlplus -s / as sysdba @sql/check.sql',
   'sqlplus system/$VALUE@orcl',
   'logger radtest has failed on this node again',
+  'curl http://auth:8080/health?auth=none',
+  'systemctl is-active pdns-auth nginx && /opt/auth master',
+  'auth weight 10',
+  '/opt/probe -u mon -p 5432',
+  'sudo -u web mkdir -p cache',
 ])('nothing is masked in: %s', (line) => {
   expect([maskCommandPasswords(line), maskCopy(line)]).toEqual([line, line]);
 });
+
+it.each(['token_', ';KEY=a', ' -u a', 'snmpget ', 'auth ', '$MYSQL', 'echo a|', 'a:1234:', 'http ', '$1$a'])(
+  'a long repetition of %j is searched in linear time',
+  (part) => {
+    const start = process.cpuUsage();
+    maskCommandPasswords(`token ${part.repeat(200_000 / part.length)}`);
+    expect(process.cpuUsage(start).user).toBeLessThan(2_000_000);
+  },
+);
 
 it('KP063 shows no character of a password, and can be accepted by its earlier wording', () => {
   const content = { kind: 'text', text: 'auth_pass für\n', encoding: 'latin1', foreignAt: [11] } as const;

@@ -1,7 +1,7 @@
 // This file finds the secrets in shell code and similar text. Unlike a line in a message, a masked file is read again,
 // so a secret includes no quote, operator or line end.
 
-import { passwordForms, passwordSigns } from '../secrets.ts';
+import { passwordForms, passwordSigns, switchValuePattern } from '../secrets.ts';
 
 /** Replaces a secret in the copy of a file. Asterisks would be a wildcard in a shell. */
 export const maskInCopies = 'KP2PCM_MASKED';
@@ -16,41 +16,6 @@ export interface KnownSecrets {
 
 type Range = readonly [start: number, end: number];
 
-const secretName = String.raw`(?:(?<!by)pass(?:w(?:or)?d|phrase)?|pwd?|psk|secret|token|auth|credentials?|creds|community|(?:api|access|secret|[_-])key|hook(?:_?url)?)_?\d*`;
-
-/** Each pattern matches the text before a secret. They add to the forms of a password in a command line. */
-const beforeSecretInFile: readonly RegExp[] = [
-  // An assignment in a shell, the default of a variable, and a setting in another language.
-  new RegExp(String.raw`${secretName}(?:=(?:"?\$\{\w+:[-=])?(?!=)|:[-=])`, 'gi'),
-  new RegExp(String.raw`${secretName}(?<!\$\{?\w{1,40})\\?["']?\]?(?: *: *| +=>? *|=> *)`, 'gi'),
-  new RegExp(String.raw`^\s*(?:my |our )?\$\w*${secretName} += *`, 'gi'),
-  /(?:password|passwd|secret|token)_(?!file|path|dir|url|cmd|ttl)\w+=/gi,
-  // KEY often names a file or an entry of a database. A secret has six characters or more, mixes letters with digits or
-  // the two cases, and is no path.
-  /(?:^|[\s;])(?:KEY|key)=(?=["']?(?=[^\s"']*(?:[a-z][A-Z]|\d[a-zA-Z]|[a-zA-Z]\d))[^\s"'/:.;$`]{6,}(?![^\s"';]))/g,
-  /\b(?:auth[_-]?pass\w*|masterauth|requirepass|bearer|login\s+\S+\s+password)[ \t]+|(?<![\w$])AUTH +/gi,
-  /\bpassword(?:\s+|\()(?=\\?')|^[\s#!]*(?:password|key +\d+) +(?=\S+\s*$)/gi,
-  /(?:\.login|\bauth ?= ?)\([^,()]*, *(?=["'])/g,
-  // The program may be in a variable.
-  /(?:[\s"']-u|\$\{?\w*(?:MYSQL|MARIA))[^|;&]{0,200}?\s-p(?!\s)/g,
-  /\$\{?\w*(?:REDIS|VALKEY|redis|valkey)[^|;&]{0,200}?\s-a\s+/g,
-  /\bsnmp\w+\s[^|;&]{0,200}?-[cAX]\s*|\bsend[eE]mail\s[^|;&]{0,200}?-xp\s+/g,
-  /\bfs_cli\s[^|;&]{0,200}?-p\s+|\bmc\s+alias\s+set\s+\S+\s+\S+:\S+\s+\S+\s+/g,
-  /\b(?:kinit|cryptsetup|chpasswd)\b[^|;&<]{0,200}<<<\s*/g,
-  /\bhttps?\s[^|;&]{0,200}?-(?:a|-auth)[\s=]+["']?[^\s:"']+:/g,
-  // A line of .pgpass, but not the groups of an IPv6 address.
-  /[\w*]:(?:\d{4,5}|\*):(?!(?:[\da-fA-F]{1,4}:){2})[\w*-]+:[\w*-]+:/g,
-];
-
-/** In each pattern, the secret is all that follows the first group. */
-const wholeSecretInFile: readonly RegExp[] = [
-  // The command LOGIN of IMAP follows a tag, such as a1.
-  /((?:^|["'])(?:\.|[a-zA-Z]\d{0,4}) LOGIN \S+ )[^\s"'\\]+/g,
-  // A hash of crypt(3), as in /etc/shadow.
-  /(\$(?:[1567]|2[abxy]|g?y|apr1)\$)[\w./=]+\$[\w./$]+/g,
-  /(\becho\s+(?:-n\s+)?["']?)[^\s"'$][^\s"']*(?=["']?\s*\|\s*(?:sudo\s+-S|kinit|cryptsetup|chpasswd|[^|]*--(?:password-)?stdin))/g,
-];
-
 /** Matches a long, random word after its first group. The name of a disk or the ID of a cloud resource looks the same. */
 const randomWord =
   /(^|[\s"'=:])(?!\/[a-z]+\/)(?=[\w+/.-]*?(?<![A-Za-z\d])(?=[A-Za-z]*\d)(?=\d*[A-Za-z])[A-Za-z\d]{20})[\w+/.-]+/g;
@@ -60,8 +25,10 @@ const declaration =
   /(?:^|[\s;])(?:for|auth_type|(?:read|local|unset|export)(?: +[\w-]+)*) +(?:pass|pwd|secret|token)\s+$/i;
 
 /** Matches a value that only says where a secret is, or whether there is one. */
-const noSecret =
-  /^(?:(?:[~.]|\/(?:etc|root|home|opt|usr|var|run|srv|tmp|dev|mnt|data))\/|@[-/.]|(?:yes|no|true|false|on|off|none|\d|%s)$)/i;
+const noSecret = new RegExp(
+  `^(?:(?:[~.]|/(?:etc|root|home|opt|usr|var|run|srv|tmp|dev|mnt|data))/|@[-/.]|(?:${switchValuePattern})$)`,
+  'i',
+);
 
 /** The patterns are slow on a long line, so they search it in overlapping pieces of twice this length. */
 const searchStep = 500;
@@ -108,17 +75,11 @@ export function findSecretsInLine(line: string, known: KnownSecrets, byLook = tr
   return ranges.sort(([one], [other]) => one - other);
 }
 
-const beginnings = [...passwordForms.flatMap(({ before }) => before ?? []), ...beforeSecretInFile];
-const wholeSecrets = [
-  ...passwordForms.flatMap(({ before, pattern }) => (before ? [] : pattern)),
-  ...wholeSecretInFile,
-];
+const beginnings = passwordForms.flatMap(({ before }) => before ?? []);
+const wholeSecrets = passwordForms.flatMap(({ before, pattern }) => (before ? [] : pattern));
 
-/** Matches every line in which one of these patterns or `randomWord` can match. It saves their search in plain prose. */
-const signOfSecret = new RegExp(
-  String.raw`[=:$(|<]|\W-|\b\w{20}|auth|bearer|key|login|snmp|sendemail|${passwordSigns}`,
-  'i',
-);
+/** Matches every line in which a pattern, a variable or `randomWord` can match. It saves their search in plain prose. */
+const signOfSecret = new RegExp(String.raw`[=:]|\b\w{20}|${passwordSigns}`, 'i');
 
 /** `matchAll` copies its pattern, which takes far longer than a search that finds nothing. */
 function matchAllPatterns(text: string, patterns: readonly RegExp[]): RegExpExecArray[] {
