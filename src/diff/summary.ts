@@ -1,5 +1,4 @@
 import { getOwnProperty } from '../../grammar/source/own-property.ts';
-import { createCommandMasker } from '../emit/masked-commands.ts';
 import { buildHealthCheckTableRows } from '../emit/report/checks.ts';
 import { explainQuorumOfPlan } from '../emit/report/quorum.ts';
 import type { ClusterEvent, TrackedObject } from '../keepalived/election.ts';
@@ -315,20 +314,18 @@ function describeChangedChecks(before: Plan, after: Plan): string[] {
   const oldChecks = new Map(buildHealthCheckTableRows(before).map((check) => [check.id, check]));
   const newChecks = buildHealthCheckTableRows(after);
   const removed = [...oldChecks.keys()].filter((name) => !newChecks.some(({ id }) => id === name));
-  const [maskOld, maskNew] = [createCommandMasker(before), createCommandMasker(after)];
   return [
-    ...newChecks.flatMap(({ id, what, timing, effects }) => {
-      const checkTarget = maskNew(what);
+    ...newChecks.flatMap(({ id, what: checkTarget, exactly, timing, effects }) => {
       const oldCheck = oldChecks.get(id);
       const effect = effects.join('; ') || 'no effect on VIPs';
       if (!oldCheck) return [`${id} is a new check (${checkTarget}, ${timing}): ${effect}.`];
-      const oldTarget = maskOld(oldCheck.what);
+      const oldTarget = oldCheck.what;
       const newTarget =
         oldTarget === checkTarget
-          ? `The command of ${id} has another password.`
+          ? `The command of ${id} has other arguments, which are hidden because they may be secret.`
           : `${id} now checks ${checkTarget} instead of ${oldTarget}.`;
       return [
-        ...(oldCheck.what === what ? [] : [newTarget]),
+        ...(oldCheck.exactly === exactly ? [] : [newTarget]),
         ...(oldCheck.timing === timing ? [] : [`${id} now runs ${timing} (was: ${oldCheck.timing}).`]),
         ...(oldCheck.effects.join('; ') === effects.join('; ')
           ? []

@@ -1,14 +1,15 @@
-// The commands of checks and notify scripts keep their passwords in the plan, because the cluster must run them. This
-// file masks the passwords wherever such a command is shown to a reviewer.
+// The commands of checks and notify scripts keep their arguments in the plan, because the cluster must run them. This
+// file hides those that may be a secret wherever such a command is shown to a reviewer.
 
 import { maskedSecret, maskPasswordsInArguments, maskWordsInCommand } from '../keepalived/secrets.ts';
+import { hideArguments, hideFalseUser } from '../keepalived/shown-arguments.ts';
 import { readShellWord, shellWord } from '../mapping/script-arguments.ts';
 import { isCommandParameter } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { quoteText } from '../shell/quote-text.ts';
 
 /**
- * Returns a function that masks the passwords in a command of the plan. The plan has quoted the command for a shell,
+ * Returns a function that hides the arguments of a command of the plan. The plan has quoted the command for a shell,
  * which can hide an option or split its value. So the passwords are searched in the words that the program gets.
  */
 export function createCommandMasker(plan: Pick<Plan, 'maskedWords'>): (command: string) => string {
@@ -18,10 +19,12 @@ export function createCommandMasker(plan: Pick<Plan, 'maskedWords'>): (command: 
     const argv = (text.match(shellWord) ?? []).map(readShellWord);
     const masked = maskPasswordsInArguments(argv);
     let index = -1;
-    return text.replace(shellWord, (quoted) => {
-      index++;
-      return masked[index] === argv[index] ? quoted : quoteMaskedWord(masked[index] ?? maskedSecret);
-    });
+    return hideArguments(
+      text.replace(shellWord, (quoted) => {
+        index++;
+        return masked[index] === argv[index] ? quoted : quoteMaskedWord(masked[index] ?? maskedSecret);
+      }),
+    );
   };
 }
 
@@ -31,13 +34,15 @@ function quoteMaskedWord(word: string): string {
   return quoteText(withoutAsterisks) === withoutAsterisks ? word : quoteText(word);
 }
 
-/** Returns a function that masks the passwords in an argument of pcs, such as `command=mysqladmin -pSECRET ping`. */
+/** Returns a function that does the same in an argument of pcs, such as `command=mysqladmin -pSECRET ping`. */
 export function createPcsArgumentMasker(plan: Pick<Plan, 'maskedWords'>): (argument: string) => string {
   const maskCommand = createCommandMasker(plan);
   return (argument) =>
     argument.replace(/^(\w+)=(.*)$/s, (whole, name: string, value: string) => {
-      // If a notify command has no quotes, Keepalived takes its first two arguments for a user and a group.
-      if (/(?:^|_)user$/.test(name) && /(?:^|[\s'])-/.test(value)) return `${name}=${maskedSecret}`;
-      return isCommandParameter(name) ? `${name}=${maskCommand(value)}` : whole;
+      if (/(?:^|_)user$/.test(name)) return `${name}=${hideFalseUser(value)}`;
+      if (!isCommandParameter(name) && !/^(?:script|process)$/.test(name)) return whole;
+      // The command of a node that differs from the others follows @NODE.
+      const parts = name.startsWith('notify') ? value.split(/((?:^| )@[\w.-]+(?: |$))(?=[/'@]|$)/) : [value];
+      return `${name}=${parts.map((part, index) => (index % 2 === 0 ? maskCommand(part) : part)).join('')}`;
     });
 }

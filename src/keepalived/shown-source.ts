@@ -9,6 +9,7 @@ import {
   maskWordsInCommand,
   splitCommandAtSpacesAndQuotes,
 } from './secrets.ts';
+import { createArgumentHider } from './shown-arguments.ts';
 
 /** A source file that messages can quote. Secrets in its lines are already masked. */
 export interface ShownSource {
@@ -24,7 +25,8 @@ export const shownCharacters = 2000;
 
 /**
  * Returns the lines of the configuration files with all passwords masked, so that messages can quote the lines safely.
- * This covers passwords after keywords such as auth_pass, in variable definitions, and in commands.
+ * This covers passwords after keywords such as auth_pass, in variable definitions, and in commands. Other
+ * arguments of commands are hidden too, unless they are known to be harmless.
  */
 export function maskPasswordsInSources(
   texts: readonly NodeText[],
@@ -37,13 +39,14 @@ export function maskPasswordsInSources(
     lines: text.split(/\r?\n/).map((line) => line.slice(0, shownCharacters)),
   }));
   const variables = new Set(files.flatMap(({ lines }) => lines.flatMap(listVariablesUsedAsPasswords)));
+  const hideArguments = createArgumentHider(files.flatMap(({ lines }) => lines));
   const maskDefinition = (line: string): string =>
     line.replace(/^(\s*(?:@\S+\s+)?\$(\w+)\s*=\s*)\S.*/, (whole, start: string, variable: string) =>
       variables.has(variable) ? start + maskedSecret : whole,
     );
   return files.map(({ name, lines }) => ({
     name,
-    lines: lines.map((line) => mask(maskPasswordsInLine(maskDefinition(line)))),
+    lines: lines.map((line) => hideArguments(mask(maskPasswordsInLine(maskDefinition(line))))),
   }));
 }
 

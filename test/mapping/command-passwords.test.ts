@@ -99,11 +99,6 @@ it('diff hides a password that Keepalived takes for a group, because the command
   expect(renderDiff(withoutPassword, plan)).not.toContain('Geheim');
 });
 
-it('diff reports a change of the password alone', () => {
-  const text = renderDiff(planTrackScript('mysqladmin -pGeheim1'), planTrackScript('mysqladmin -pGeheim2'));
-  expect(text).toMatch(/has another password[\s\S]*\n- pcs .*-p\*{8}.*\n\+ pcs .*-p\*{8}/);
-});
-
 it.each([
   'mysql --defaults-extra-file=/root/my.cnf -P6032 -e status',
   '/usr/bin/mysqladmin ping -h localhost',
@@ -115,4 +110,10 @@ it.each([
   'nc -z -w 2 127.0.0.1 80',
 ])('a track script without a password gets no password warning: %s', (command) => {
   expect(translateWithTrackScript(command).diagnostics.filter(({ code }) => code === 'KP385')).toEqual([]);
+});
+
+it('diff reports a change of an argument that it hides', () => {
+  const text = renderDiff(planTrackScript('/opt/probe Geheim1'), planTrackScript('/opt/probe Geheim2'));
+  expect(text).toContain('has other arguments');
+  expect(text).not.toContain('Geheim');
 });

@@ -78,6 +78,14 @@ it('a password in a command is not in the page, which knows that its scripts dif
   expect(applyOriginalResult(translateFiles([...data.files], data.options), data).verdict).toBeUndefined();
 });
 
+it('an argument that may be a secret is not in the page, and a harmless one is', async () => {
+  writePair('notify_master "/opt/promote MASTER Hunter-2"');
+  const { html, data } = await openPage('lb1', 'lb2');
+  expect(html).toContain('/opt/promote MASTER ********');
+  expect(html).not.toContain('Hunter-2');
+  expect(data.original?.isChangedByMasks).toBe(true);
+});
+
 it('the page has no file that a link reaches outside the directory of a node', async () => {
   writePair('notify_master /opt/linked');
   write({ private: 'a private note\n' });

@@ -1,13 +1,15 @@
 // The browser page translates its files itself, so that the reader can edit them. This file gives it all that the
 // command has read, without the secrets, and tests whether those copies still give the result of the command.
+
 import { isDeepStrictEqual } from 'node:util';
 import { memoryFileTree } from '../../../grammar/reader/memory-file-tree.ts';
 import type { FileContent } from '../../../grammar/source/file-tree.ts';
 import { judgePlan } from '../../emit/report/gain-and-cost/verdict.ts';
 import { createMasker } from '../../keepalived/masking/mask-files.ts';
-import { maskAllButNeededGuesses } from '../../keepalived/masking/needed-words.ts';
+import { hideArgumentsInFiles, maskAllButNeededGuesses } from '../../keepalived/masking/needed-words.ts';
 import { recordReadFiles } from '../../keepalived/masking/read-files.ts';
 import { listUncertainFiles, type UncertainFile } from '../../keepalived/masking/remaining-secrets.ts';
+import type { ReadInput } from '../../keepalived/node-input.ts';
 import { maskedSecret, maskWordsInCommand } from '../../keepalived/secrets.ts';
 import { findWordsWithPasswords } from '../../keepalived/shown-source.ts';
 import type { PageFile, PageOptions } from '../../page/file-set.ts';
@@ -78,23 +80,22 @@ async function maskInputFiles(
   const { input, settings, command } = translated;
   const { originals, texts, configurations } = recordReadFiles(input);
   const masker = createMasker(input, texts, maskedSecret);
-  const { masked, kept } = maskAllButNeededGuesses(input, masker, describeTranslation);
-  const uncertainFiles = listUncertainFiles(masked, masker, kept);
+  const { masked: withArguments, kept } = maskAllButNeededGuesses(input, masker, describeTranslation);
   // The YAML parser is loaded only if it is needed.
   const yaml =
     settings &&
     (await import('../../companion/companion.ts')).readCompanion(settings.lines.join('\n'), settings.name);
   const read = yaml && { companion: yaml.value, diagnostics: yaml.diagnostics, sources: [] };
+  const translate = ({ files }: ReadInput) =>
+    translateGiven({ ...input, files }, { read, bystander: command.options.bystander }).plan;
+  const masked = hideArgumentsInFiles(input, withArguments, masker, (some) => translate(some)?.planId ?? '');
+  const uncertainFiles = listUncertainFiles(masked, masker, kept);
   const translateWithout = (words: ReadonlySet<string>) => {
     const contents = new Map(originals);
     for (const [path, content] of originals)
       if (content.kind === 'text')
         contents.set(path, { ...content, text: maskWordsInCommand(masked.get(path) ?? '', words) });
-    const { plan } = translateGiven(
-      { ...input, files: memoryFileTree(contents) },
-      { read, bystander: command.options.bystander },
-    );
-    return { contents, plan, uncertainFiles };
+    return { contents, plan: translate({ ...input, files: memoryFileTree(contents) }), uncertainFiles };
   };
   const usual = translateWithout(new Set());
   // A VRRP password that is an ordinary word may be repeated in a comment or an argument. It is masked there too,

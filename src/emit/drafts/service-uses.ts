@@ -9,11 +9,13 @@ import {
   parseSingleServiceAction,
   type ServiceCall,
 } from '../../keepalived/services/service-idioms.ts';
+import { hideArguments } from '../../keepalived/shown-arguments.ts';
 import type { TrackedProcess } from '../../keepalived/tracking/tracked-objects.ts';
 import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import type { MovingGroup } from '../../mapping/model/moving-group.ts';
 import { listNotifyScriptsOfGroup } from '../../mapping/model/replicated-data.ts';
 import { getEffectiveTrackEntries, type TrackEffect } from '../../mapping/model/tracking.ts';
+import { joinAsShellWords } from '../../mapping/script-arguments.ts';
 import {
   adaptWeightsToScript,
   buildTrackedObjectKey,
@@ -87,7 +89,7 @@ function buildUseInNotifyScript(
   role: ServiceUse['role'],
   { argv, from }: Pick<NotifyScript, 'argv' | 'from'>,
 ): ServiceUse {
-  return { unit, group, role, effects: [], text: argv.join(' '), from };
+  return { unit, group, role, effects: [], text: hideArguments(joinAsShellWords(argv)), from };
 }
 
 /** Finds the notify scripts that start a unit in MASTER, and tells whether a script stops it in another state. */
@@ -134,7 +136,7 @@ function findServicesTestedByChecks(group: MovingGroup, cluster: FailoverCluster
     const effects = adaptWeightsToScript(given, inScript);
     const hasOneWeight = hasSameWeightOnAllNodes({ group, effects });
     return listUnitsOfCheck(check, inScript, nodes, cluster).map(({ unit, role }) => ({
-      ...{ unit, group, effects, text: check.argv.join(' '), from: check.directive },
+      ...{ unit, group, effects, text: hideArguments(joinAsShellWords(check.argv)), from: check.directive },
       role: hasOneWeight || role === 'mentioned' ? role : 'asked besides',
       needsColocation: inScript.some(
         (one) => one.stopsKeepalived || (one.role === 'replaced' && one.controlsService),

@@ -2,8 +2,10 @@ import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { didAgentUseWatcherDaemonInOldReleases } from '../../earlier-releases/stored-plans.ts';
 import { runsStandbyCommand } from '../../keepalived/scripts/line-edits.ts';
+import { hideFalseUser } from '../../keepalived/shown-arguments.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import { isPartOfLinkWait } from '../../plan/returning-link.ts';
+import { createCommandMasker } from '../masked-commands.ts';
 
 /**
  * Maps each health check agent to a function that describes what the agent checks, such as `link of eth0`. The function
@@ -41,7 +43,9 @@ export function buildHealthCheckTableRows({
   constraints,
   roleChecks = [],
   warnings = [],
-}: Pick<Plan, 'resources' | 'constraints' | 'roleChecks' | 'warnings'>) {
+  maskedWords = [],
+}: Pick<Plan, 'resources' | 'constraints' | 'roleChecks' | 'warnings' | 'maskedWords'>) {
+  const mask = createCommandMasker({ maskedWords });
   const doubt = warnings.some(({ code }) => code === 'KP734') ? 'unless it cannot run (KP734), it ' : '';
   const rules = groupByKey(
     constraints
@@ -68,9 +72,17 @@ export function buildHealthCheckTableRows({
       effects.push(
         `by design, it succeeds on ${role.succeedsOn === 'one-node' ? 'only one node' : 'only some nodes'}`,
       );
+    const { command = '', process = '', user } = attributes;
+    const shown = {
+      command: mask(command),
+      process: mask(process),
+      ...(user && { user: hideFalseUser(user) }),
+    };
     return {
       id,
-      what: describeCheck(attributes),
+      what: describeCheck({ ...attributes, ...shown }),
+      /** This has the hidden arguments too, and only serves to compare two checks. */
+      exactly: describeCheck(attributes),
       timing: describeCheckTiming(resource),
       effects: [...new Set(effects)],
     };

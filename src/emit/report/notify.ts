@@ -1,7 +1,9 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
+import { hideFalseUser } from '../../keepalived/shown-arguments.ts';
 import { shellWord } from '../../mapping/script-arguments.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Fate, Plan, Primitive } from '../../plan/plan.ts';
+import { createCommandMasker } from '../masked-commands.ts';
 
 /** Maps each kind of notify script (master, backup and so on) to the text in MIGRATION.md that says when it runs. */
 const notifyEventDescriptions: Readonly<Record<string, string>> = {
@@ -20,9 +22,10 @@ const notifyEventDescriptions: Readonly<Record<string, string>> = {
  */
 export function buildNotifyScriptTableRows(plan: Plan) {
   const nodes = plan.nodes.filter(({ file }) => file !== undefined).map(({ name }) => name);
+  const mask = createCommandMasker(plan);
   return getResourceLookupTables(plan).notifiers.flatMap(({ group, agent }) =>
     Object.entries(notifyEventDescriptions).flatMap(([event, when]) =>
-      [...groupByKey(nodes, (node) => describeNotifyCommand(event, node, agent))].flatMap(
+      [...groupByKey(nodes, (node) => describeNotifyCommand(event, node, agent, mask))].flatMap(
         ([command, commandNodes]) => {
           const [name = group] = getNotifyAgentSettingForNode(agent.attributes['name'], commandNodes[0]);
           const of = commandNodes.length === nodes.length ? name : `${name} on ${commandNodes.join(', ')}`;
@@ -45,7 +48,8 @@ export function buildExampleNotifyCommand(plan: Plan): string {
     const { type = 'INSTANCE' } = agent.attributes;
     // A sync group has no priority, so its scripts get 0 as the priority argument.
     const priority = type === 'GROUP' ? ['0'] : readParameter('priority');
-    return [...readParameter('notify'), type, ...readParameter('name'), 'MASTER', ...priority].join(' ');
+    const command = createCommandMasker(plan)(readParameter('notify').join(' '));
+    return [command, type, ...readParameter('name'), 'MASTER', ...priority].join(' ');
   }
   return '';
 }
@@ -100,7 +104,12 @@ export function isNotifyScriptDirective({ path }: Pick<Fate, 'path'>): boolean {
  * Formats the command line of a notify script, including the arguments that kp2pcm's notify agent appends.
  * Example: `/etc/up.sh 'two words' INSTANCE VI_1 STATE PRIORITY (as root)`.
  */
-function describeNotifyCommand(event: string, node: string, { attributes }: Primitive): string {
+function describeNotifyCommand(
+  event: string,
+  node: string,
+  { attributes }: Primitive,
+  mask: (command: string) => string,
+): string {
   const parameter = getNotifyParameterName(event);
   const command = getNotifyAgentSettingForNode(attributes[parameter], node);
   if (command.length === 0) return '';
@@ -108,7 +117,11 @@ function describeNotifyCommand(event: string, node: string, { attributes }: Prim
   const name = getNotifyAgentSettingForNode(attributes['name'], node);
   const type = attributes['type'] ?? 'INSTANCE';
   const appendedArguments = event === 'any' ? [type, ...name, 'STATE PRIORITY'] : [];
-  return [...command, ...appendedArguments, ...(user === undefined ? [] : [`(as ${user})`])].join(' ');
+  return [
+    mask(command.join(' ')),
+    ...appendedArguments,
+    ...(user === undefined ? [] : [`(as ${hideFalseUser(user)})`]),
+  ].join(' ');
 }
 
 const getNotifyParameterName = (event: string) => (event === 'any' ? 'notify' : `notify_${event}`);

@@ -10,7 +10,6 @@ import type { Fate, ManualStep, Plan } from '../../plan/plan.ts';
 import { listRehearsalObstacles } from '../../plan/rehearsal-obstacles.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-text.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
-import { createCommandMasker } from '../masked-commands.ts';
 import { type Artefact, type ArtefactName, runbookMark, runbookName } from '../output-files.ts';
 import { buildReportDataForPlainMode } from '../plain/report-data.ts';
 import { renderTemplate } from '../render.ts';
@@ -159,11 +158,7 @@ export function renderPlanJson(plan: Plan): Artefact {
 /** Builds the data for the templates of both documents. Every field is always present, even if it is empty. */
 function buildReportTemplateData(plan: Plan) {
   const { cluster, fates, files } = plan;
-  const mask = createCommandMasker(plan);
-  const notifyScripts = buildNotifyScriptTableRows(plan).map((row) => ({
-    ...row,
-    command: mask(row.command),
-  }));
+  const notifyScripts = buildNotifyScriptTableRows(plan);
   const drawing = drawClusterDiagram(plan);
   const scores = describeScoreFormula(plan);
   const others = fates.filter((directive) => !isMissingInclude(directive));
@@ -193,10 +188,10 @@ function buildReportTemplateData(plan: Plan) {
     installed: buildSectionAboutChangesOnNodes(plan),
     ...listDecisionsForAdministrator(plan),
     instances: buildVrrpInstancesSection(plan),
-    checks: buildHealthCheckTableRows(plan).map((row) => ({ ...row, what: mask(row.what) })),
+    checks: buildHealthCheckTableRows(plan),
     notifyScripts,
     replacedScripts: listReplacedScripts(plan),
-    exampleCall: mask(buildExampleNotifyCommand(plan)),
+    exampleCall: buildExampleNotifyCommand(plan),
     balancing: buildLoadBalancingSection(plan),
     ...listDifferences(plan, notifyScripts.length > 0, gainAndCost.hasDeviations),
     unknown: groupDirectivesByReason(omitUnknownLinesWithWarning(others, plan), 'unknown'),

@@ -1,4 +1,5 @@
 import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
+import { hideFalseUser, userNamePattern } from '../shown-arguments.ts';
 import {
   parseScriptLine,
   reportUnquotedCommand,
@@ -72,8 +73,8 @@ function readNotifyLine(
   // Warn if the word after the command looks like an argument rather than a user name. For example, in `notify_master
   // /bin/notify.sh master`, the quotes are missing, so Keepalived reads `master` as a user name.
   const isState = /^(?:master|backup|fault|stop)$/i.test(user);
-  if (!/^[a-z_][a-z0-9_-]*\$?$/.test(user) || rest.length > 2 || isState) {
-    const summary = `'${user}' after ${line.directive.words[0].value} is treated as a user`;
+  if (!userNamePattern.test(user) || rest.length > 2 || isState) {
+    const summary = `'${hideFalseUser(user)}' after ${line.directive.words[0].value} is treated as a user`;
     const detail =
       'The word after the command is the user that runs it. If there is no such user, Keepalived drops the script.';
     reportUnquotedCommand(line, { argv, rest }, { summary, detail }, log);

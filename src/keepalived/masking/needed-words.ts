@@ -1,4 +1,5 @@
 import type { ReadInput } from '../node-input.ts';
+import { createArgumentHider } from '../shown-arguments.ts';
 import type { Masker, Secret } from './mask-files.ts';
 
 /** Translates the input, and returns a text that is equal for two inputs only if they give the same plan. */
@@ -18,7 +19,7 @@ export function replaceTexts(input: ReadInput, texts: ReadonlyMap<string, string
 /** Returns the candidates that the plan needs. With all the others masked at once, the plan is still the same. */
 export function findNeededWords(
   input: ReadInput,
-  { mask }: Masker,
+  { mask }: Pick<Masker, 'mask'>,
   candidates: readonly Secret[],
   describeResult: DescribeResult,
 ): Secret[] {
@@ -45,4 +46,30 @@ export function maskAllButNeededGuesses(
   const guesses = masker.secrets.filter(({ kind }) => kind === 'guess');
   const kept = findNeededWords(input, masker, guesses, describeResult);
   return { masked: masker.mask(masker.secrets.filter((secret) => !kept.includes(secret))), kept };
+}
+
+/** Hides the arguments that may be a secret in the commands of keepalived.conf, except in lines that the result needs. */
+export function hideArgumentsInFiles(
+  input: ReadInput,
+  texts: ReadonlyMap<string, string>,
+  { configurationPaths }: Masker,
+  describeResult: DescribeResult,
+): Map<string, string> {
+  const files = [...texts].flatMap(([path, text]) =>
+    configurationPaths.has(path) ? { path, lines: text.split('\n') } : [],
+  );
+  const allLines = files.flatMap(({ lines }) => lines);
+  const hide = createArgumentHider(allLines);
+  // Equal lines are hidden together, so that the nodes still have the same command.
+  const candidates = [...new Set(allLines)]
+    .filter((line) => hide(line) !== line)
+    .map((word): Secret => ({ path: '', word, kind: 'guess' }));
+  const mask: Masker['mask'] = (chosen) => {
+    const hidden = new Set(chosen.map(({ word }) => word));
+    const join = (lines: readonly string[]) =>
+      lines.map((line) => (hidden.has(line) ? hide(line) : line)).join('\n');
+    return new Map([...texts, ...files.map(({ path, lines }) => [path, join(lines)] as const)]);
+  };
+  const needed = findNeededWords(input, { mask }, candidates, describeResult);
+  return mask(candidates.filter((line) => !needed.includes(line)));
 }

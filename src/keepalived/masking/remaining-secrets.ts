@@ -2,6 +2,7 @@
 
 import { getFileName } from '../../../grammar/reader/paths.ts';
 import { factsFileName } from '../node-facts.ts';
+import { commandKeyword } from '../shown-arguments.ts';
 import { shownCharacters } from '../shown-source.ts';
 import type { Masker, Secret } from './mask-files.ts';
 import { findUncertainCode } from './uncertain-code.ts';
@@ -58,8 +59,9 @@ function hasWordLikePassword(line: string, harmlessWords: ReadonlySet<string>): 
     );
 }
 
-const commandInConfiguration =
-  /(?:^|[\s{=])(?:script|\w*(?:startup|shutdown|fifo)_script|notify\w*|misc_path|quorum_(?:up|down))\s+(?:"([^"]*)"(?=[\s\w}]*$)|(.*))/;
+const commandInConfiguration = new RegExp(
+  String.raw`(?:^|[\s{=])${commandKeyword}\s+(?:"([^"]*)"(?=[\s\w}]*$)|(.*))`,
+);
 
 /** Matches a line such as `auth_pas WORD`, whose value has not become a label. */
 const misspeltPasswordLine = /^\s*[\w-]*(?:pas|pw|secret)\w*\s+(?!["']?M?ASK|\$)\S/i;

@@ -3,7 +3,6 @@
 import type { Command, CommandArgument, For, Pipeline, SyntaxNode, WordPart } from 'unbash';
 import { getFileName } from '../../../grammar/reader/paths.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
-import { isStackOverflow, parseShell } from '../scripts/parse-shell.ts';
 import {
   commandWithSecret,
   commandWrapper,
@@ -12,7 +11,8 @@ import {
   programThatTakesMessage,
   programWithoutSecrets,
   shellWrapper,
-} from './harmless-arguments.ts';
+} from '../harmless-arguments.ts';
+import { isStackOverflow, parseShell } from '../scripts/parse-shell.ts';
 
 /** Matches the standard streams, and a file or a variable that has the name of a log or of a state. */
 const harmlessTarget =

@@ -4,6 +4,7 @@ import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.
 import { keepalivedFindings } from '../findings.ts';
 import type { NodeConfiguration, ScriptUser, VrrpScript } from '../node-configuration.ts';
 import { listVirtualServerScripts } from '../services/script-files.ts';
+import { hasHiddenArgument, hideWords } from '../shown-arguments.ts';
 import {
   findShellSyntax,
   parseInputRedirection,
@@ -50,16 +51,22 @@ function checkCommandForShellSyntax({ directive }: BoundDirective, release: Rele
   const isPlain = word.quoted && getWordSourceText(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;
   const shell = isDevice ? '/bin/bash' : '/bin/sh';
-  const suggestion = isPlain ? { at: word.span, text: `"${shell} -c '${line}'"` } : undefined;
+  // A secret with a dollar sign looks like a variable.
+  const shownSyntax =
+    shellSyntax?.includes('$') && shellSyntax !== command ? hideWords(shellSyntax) : shellSyntax;
+  const suggestion =
+    isPlain && !hasHiddenArgument(word.value)
+      ? { at: word.span, text: `"${shell} -c '${line}'"` }
+      : undefined;
   return report(mistakeFindings.shellSyntax, {
     summary: isDevice
       ? `${word.value} works only in bash`
-      : `'${shellSyntax}' needs a shell, but Keepalived runs this command without one`,
+      : `'${shownSyntax}' needs a shell, but Keepalived runs this command without one`,
     detail: isDevice
       ? 'Keepalived opens it with /bin/sh. If that is dash, as on Debian, there is no such file, and the check always fails.'
       : startsWithUnsupportedShellSyntax(command, release)
         ? `Keepalived finds no program called ${command}, and disables the script. A disabled check has no effect, and a disabled notify script never runs.`
-        : `Keepalived runs ${command} and gives it '${shellSyntax}' as an argument.`,
+        : `Keepalived runs ${command} and gives it '${shownSyntax}' as an argument.`,
     after: /^(?:script|misc_path)$/.test(directive.words[0].value) ? sameAfterMigration : undefined,
     at: word.span,
     help: 'put the line into a script file, or let a shell run it',

@@ -1,7 +1,7 @@
 import { type ReportDetails, sameAfterMigration } from '../../../grammar/source/diagnostic.ts';
 import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
-import { commandContainsPassword } from '../secrets.ts';
+import { hasHiddenArgument, hideArguments } from '../shown-arguments.ts';
 import {
   type BoundDirective,
   findLinesByKeyword,
@@ -367,7 +367,7 @@ export function reportUnquotedCommand(
       ? 'put the command into a script file, or let a shell run all of it'
       : 'put the whole command in quotes',
     suggestion:
-      found && arePlain
+      found && arePlain && !hasHiddenArgument(whole)
         ? { at: found.at, text: needsShell ? `"/bin/sh -c '${whole}'"` : `"${whole}"` }
         : undefined,
   });
@@ -381,9 +381,9 @@ export function readCheckCommand(
 ): readonly string[] {
   const call = parseScriptLine(line.directive.text, log.release);
   const { argv, rest } = call;
-  // The warning about unquoted arguments appears in the migration report, so it must not repeat arguments that contain
-  // a password.
-  const dropped = commandContainsPassword(line.directive.text) ? 'the arguments' : `'${rest.join(' ')}'`;
+  // The warning about unquoted arguments appears in the migration report, so it must not repeat arguments that may be
+  // a secret.
+  const dropped = hasHiddenArgument([...argv, ...rest].join(' ')) ? 'the arguments' : `'${rest.join(' ')}'`;
   const detail = `Keepalived drops ${dropped}: only the first word after ${line.directive.words[0].value} is the command line.`;
   // If the command starts with a character such as a curly quote (“), do not tell the user that it will keep running
   // after the migration. Keepalived 2.0 and later cannot run that command at all.
@@ -395,7 +395,7 @@ export function readCheckCommand(
     reportUnquotedCommand(
       line,
       call,
-      { summary: `${checkLabel} runs only ${argv.join(' ')}`, detail, after },
+      { summary: `${checkLabel} runs only ${hideArguments(argv.join(' '))}`, detail, after },
       log,
     );
   return argv;

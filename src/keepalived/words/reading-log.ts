@@ -10,6 +10,7 @@ import {
 } from '../../../grammar/source/diagnostic.ts';
 import { defaultRelease, isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
 import { keepalivedFindings } from '../findings.ts';
+import { hideArguments } from '../shown-arguments.ts';
 import {
   type BlockContent,
   type BoundDirective,
@@ -181,9 +182,10 @@ export class ReadingLog {
   ): void {
     const keyword = configLine.directive.words[0].value;
     const use = instead === undefined ? 'ignores the line' : `uses ${instead}`;
+    const value = getKeywordArguments(configLine).join(' ');
     this.reportProblemOnLine(configLine, keepalivedFindings.valueNotUsed, {
       ignoredBecause: `The value is invalid (${problem}). Keepalived ${use}.`,
-      summary: `${keyword} ${getKeywordArguments(configLine).join(' ')}: ${problem}`,
+      summary: `${keyword} ${configLine.spec?.type === 'script' ? hideArguments(value) : value}: ${problem}`,
       detail: `Keepalived logs a message and ${use}.`,
       at: getArgumentPosition(configLine),
       help: `give ${keyword} a value that Keepalived accepts, or delete the line`,
