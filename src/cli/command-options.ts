@@ -243,9 +243,11 @@ export const commandDefinitions = {
       'Options:': {
         '-o, --output <dir>':
           'write the directories of the hosts into this directory (default: the working directory)',
-        '--mask-secrets': 'replace passwords and tokens in the copies, so that you can commit them',
+        '--mask-secrets': 'replace passwords and tokens in the copies, so that you can commit them (default)',
+        '--no-mask-secrets':
+          'write exact copies with their secrets, and a .gitignore that keeps them out of Git',
         '--not-secret <word>': [
-          'mask, but leave this harmless word alone; repeat it for each word (default: the recorded words)',
+          'do not mask this harmless word; repeat it for each word (default: the recorded words)',
           parseHarmlessWord,
         ],
         '--overwrite': 'also replace files that you have edited, and keep a copy of each',

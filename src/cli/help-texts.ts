@@ -3,7 +3,7 @@ export const examples = `Translate one file:
   kp2pcm keepalived.conf > migrate.sh                 write only the migration script
 
 Migrate a cluster in production:
-  kp2pcm collect --mask-secrets admin@lb1 admin@lb2   read the nodes with ssh
+  kp2pcm collect admin@lb1 admin@lb2                  read the nodes with ssh
   kp2pcm -o migration/ lb1/ lb2/                      write the scripts and the report
   kp2pcm run migration/migrate.sh --install           migrate, after your review
 `;

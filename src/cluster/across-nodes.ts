@@ -24,7 +24,7 @@ import type { FailoverCluster, FailoverGroup, FailoverInstance, Member } from '.
 import { clusterFindings } from './findings.ts';
 import { computePrioritiesWhenChecksSucceed, type HealthyPriority } from './healthy-priorities.ts';
 import { createTestForSeparateClusters } from './host-groups.ts';
-import { warnIfMaskedSeparately } from './masked-passwords.ts';
+import { arePasswordsComparable, reportUncomparedPasswords } from './masked-passwords.ts';
 import { removeNodesWithDuplicateConfig } from './mixed-up-files.ts';
 
 export const splitBrainIsFixed =
@@ -121,12 +121,18 @@ function reportDifferentAuthentication(
   { name, members }: FailoverInstance,
   configurations: readonly NodeConfiguration[],
 ): Diagnostic | undefined {
-  const [first, ...others] = members.map((member) => readEffectiveAuthentication(member, configurations));
-  const other = others.find(({ type, password }) => type !== first?.type || password !== first.password);
+  const all = members.map((member) => readEffectiveAuthentication(member, configurations));
+  const pairs = all
+    .flatMap((one, index) => all.slice(index + 1).map((later) => [one, later] as const))
+    .filter(([one, later]) => one.type !== later.type || one.password !== later.password);
+  const certain = pairs.find(
+    ([one, later]) =>
+      one.type !== later.type || arePasswordsComparable([one.node, later.node], configurations),
+  );
+  const [first, other] = certain ?? pairs[0] ?? [];
   if (!first || !other) return undefined;
+  if (!certain) return reportUncomparedPasswords([first.node, other.node], first.at);
   const sameType = first.type === other.type;
-  const notCompared = sameType && warnIfMaskedSeparately([first.node, other.node], first.at, configurations);
-  if (notCompared) return notCompared;
   return report(clusterFindings.authenticationDiffers, {
     summary: sameType
       ? `${name} has a different password on ${other.node} than on ${first.node}`

@@ -17,15 +17,14 @@ export const collectFindings = defineMessageTypes({
     Or a script computes its path, for example with a wildcard. A translation does not see what the file does.
     If the file has a key, you can put a copy without the key at its path in the node’s directory.`,
   copiedSecret: `KP630 note: copied files contain secrets
-    The copies are exact, so they have the passwords of the originals. kp2pcm collect lets only your account read them.
-    Collect with --mask-secrets before you commit or share them. kp2pcm recognises only the usual forms of a secret.`,
+    The copies are exact, so they have the passwords of the originals. kp2pcm collect --no-mask-secrets lets only your account read them.
+    Collect without that option before you commit or share them. kp2pcm recognises only the usual forms of a secret.`,
   uncertainFacts: `KP631 warning: a node could not tell everything
     kp2pcm collect asks the running processes for their files and settings. The message says what it has assumed instead.`,
   cannotMask: `KP681 error: a secret cannot be masked without changing the plan
-    kp2pcm collect --mask-secrets translates the masked copies, and compares the plan with that of the originals.
-    The usual cause is a password or a webhook in a command in keepalived.conf. The cluster must run that command,
-    so the secret would be in the generated files. The directory of this host was not written.
-    If the word is no secret, name it with --not-secret.`,
+    kp2pcm collect translates the masked copies, and compares the plan with that of the originals.
+    The usual cause is a word in a script that only looks like a secret, such as the name of a unit in AUTH=radiusd.
+    The directory of this host was not written. If the word is no secret, name it with --not-secret.`,
   maskedSecret: `KP682 note: secrets in copied files are masked
     The cluster runs the scripts that are on the nodes. Never replace those with the masked copies.`,
   remainingSecret: `KP689 note: a masked file may still hold a secret

@@ -45,8 +45,9 @@ function withFacts(node: CollectedNode, facts: CollectedNode['facts']): Collecte
 }
 
 /**
- * Masks the secrets of the nodes, and compares the plan with that of the exact copies. A guess that the plan needs
- * stays, and is listed as uncertain. A node with any other secret that the plan needs gets an error instead.
+ * Masks the secrets of the nodes. A secret in a command of keepalived.conf is always masked, because migrate.sh takes it
+ * from the node's own file. The others must not change the plan. A guess that does so stays, and is listed as uncertain.
+ * A node with any other secret that the plan needs gets an error instead.
  */
 export function maskCollectedNodes(
   nodes: Nodes,
@@ -58,11 +59,18 @@ export function maskCollectedNodes(
   const isOn = (host: string) => (file: { readonly path: string }) => file.path.startsWith(`${host}/`);
   const needed = new Set<Secret>();
   const listMasked = (): Secret[] => masker.secrets.filter((secret) => !needed.has(secret));
+  // A number may be a port, and a path may be the program. The plan decides about these.
+  const isTakenFromNode = ({ isOnlyInCommands, word }: Secret) =>
+    isOnlyInCommands && !/^(?:\d{1,5}$|\/)/.test(word);
+  const mask: Masker['mask'] = (chosen) =>
+    masker.mask([...masker.secrets.filter(isTakenFromNode), ...chosen]);
   // Each node is also translated alone, because the hosts of one command need not form one cluster.
   for (const group of [...hosts.map((host) => [host]), ...(hosts.length > 1 ? [hosts] : [])]) {
     const some = { ...input, nodes: input.nodes.filter((node) => group.some((host) => isOn(host)(node))) };
-    const candidates = group.flatMap((host) => listMasked().filter(isOn(host)));
-    for (const secret of findNeededWords(some, masker, candidates, describeResult)) needed.add(secret);
+    const candidates = group
+      .flatMap((host) => listMasked().filter(isOn(host)))
+      .filter((secret) => !isTakenFromNode(secret));
+    for (const secret of findNeededWords(some, { mask }, candidates, describeResult)) needed.add(secret);
   }
   const masked = masker.mask(listMasked());
   const uncertainFiles = listUncertainFiles(masked, masker, [...needed]);
@@ -77,9 +85,16 @@ export function maskCollectedNodes(
       (path) => isOn(host)({ path }) && labelled.get(path) !== texts.get(path),
     );
     const alone = { ...input, nodes: input.nodes.filter(isOn(host)) };
-    return paths.length === 0 || describeResult(alone) === describeResult(replaceTexts(alone, labelled))
-      ? []
-      : paths;
+    if (paths.length === 0) return [];
+    const expected = describeResult(alone);
+    // The translation takes a word for a secret if it repeats the password. With a label, only the mask shows that.
+    const repetitions = masker.secrets.filter(
+      (secret) => secret.kind === 'vrrp-password' && isTakenFromNode(secret),
+    );
+    const isSame = [labelled, masker.mask(repetitions)].some(
+      (some) => describeResult(replaceTexts(alone, some)) === expected,
+    );
+    return isSame ? [] : paths;
   };
   return new Map(
     [...nodes].map(([host, node], index): [string, Reported<MaskedNode | undefined>] => {
@@ -159,14 +174,14 @@ function createLabelCheck(): (exact: Reading, copy: Reading) => string[] {
   };
 }
 
-const withoutMasking = 'collect without --mask-secrets into a directory outside Git';
+const withoutMasking = 'collect exact copies with --no-mask-secrets';
 
 function refuseSecret(secret: Secret, { locate, configurationPaths }: Masker): Diagnostic {
   const places = locate(secret).map(({ line, after }) => ({ place: `${secret.path}:${line}`, after }));
   const reason =
     secret.kind === 'vrrp-password' ? 'equals a VRRP password (auth_pass)' : 'is taken for a secret';
   const remedy = configurationPaths.has(secret.path)
-    ? 'move the command into a script and write the path of that script in this line'
+    ? 'remove it from this line on the node'
     : 'let the script read it from a file, as in PASSWORD=$(cat FILE)';
   return report(collectFindings.cannotMask, {
     summary: `${places[0]?.place} has a secret that the plan needs`,

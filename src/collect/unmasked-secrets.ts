@@ -40,7 +40,7 @@ function reportChangesByMasking(
   return [
     report(collectFindings.copiedSecret, {
       summary: `there is a password or another secret in ${paths.map(pathOf).sort().join(', ')}`,
-      help: 'if these files are in Git, change the secrets on the nodes, and fetch the files with kp2pcm collect --mask-secrets',
+      help: 'if these files are in Git, change the secrets on the nodes, and fetch the files with kp2pcm collect',
     }),
   ];
 }

@@ -102,11 +102,12 @@ export const factsFindings = defineMessageTypes({
   invalidFacts: `KP625 error: the facts of a node cannot be read
     kp2pcm collect writes kp2pcm-facts.json into the directory of each node. The file is damaged, or a later version of
     kp2pcm wrote it. Collect again, or delete the file to translate without facts.`,
-  passwordsNotCompared: `KP683 warning: the VRRP passwords of two nodes were not compared
-    kp2pcm collect --mask-secrets compares the passwords of the hosts of one command, and stores only which are equal.
-    If the passwords differ, both nodes are master today (split brain).`,
+  passwordsNotCompared: `KP683 note: the VRRP passwords of two nodes were not compared
+    kp2pcm collect compares the passwords of the hosts of one command, and stores only which are equal.
+    A node that you collect later gets other labels. If the passwords differ, Keepalived has a split brain.
+    check.sh and rollback.sh compare the passwords on the nodes.`,
   maskInPlan: `KP684 error: the cluster would use a masked secret
-    kp2pcm collect --mask-secrets has replaced a secret with KP2PCM_MASKED. That word has reached a resource or a file
+    kp2pcm collect has replaced a secret with KP2PCM_MASKED. That word has reached a resource or a file
     of the plan, for example through kp2pcm.yaml. The resource would fail with it.`,
 });
 

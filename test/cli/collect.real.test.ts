@@ -1,4 +1,5 @@
-import { existsSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { checkerUnit } from '../../src/mapping/checker-unit.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
@@ -67,10 +68,11 @@ mysql -p$X </usr/local/etc/up.sql`,
         'usr/local/lib/key': 'K="-----BEGIN OPENSSH PRIVATE KEY-----"\n',
       });
       symlinkSync('/usr/local/lib/up', workplace.path('hosts/lb1/usr/local/bin/up'));
-      const { exitCode, stderr } = await collect('root@lb1');
+      const { exitCode, stderr } = await collect('--no-mask-secrets', 'root@lb1');
       expect(exitCode, stderr).toBe(0);
       const copy = readDirectory('lb1');
       expect(Object.keys(copy)).toEqual([
+        '.gitignore',
         'etc/keepalived/conf.d/a 1.conf',
         main,
         ...ownFiles,
@@ -91,7 +93,7 @@ mysql -p$X </usr/local/etc/up.sql`,
       });
       // The bytes stay the same even after a failover to this node.
       writeHost('lb1', { login: 'ip address add 192.0.2.50/24 dev eth0' });
-      await collect('-o', 'again', 'lb1');
+      await collect('--no-mask-secrets', '-o', 'again', 'lb1');
       expect(readDirectory('again/lb1')).toEqual(copy);
     });
 
@@ -123,14 +125,64 @@ mysql -p$X </usr/local/etc/up.sql`,
       expect(readdirSync(workplace.path()).sort()).toEqual(['hosts', 'lb1']);
     });
 
-    it('masks the secrets on request, and goes on masking them when the option is forgotten', async () => {
+    it('masks the secrets by default, and keeps the backup of an edited exact copy out of Git', async () => {
       writeHost('lb1', { [main]: withScript, 'usr/local/bin/up': '#!/bin/sh\nTOKEN=hunter2\n' });
-      workplace.write({ [`lb1/${main}`]: withScript });
-      expect((await collect('--mask-secrets', '--overwrite', 'lb1')).stderr).toContain('KP682');
+      const edited = `${withScript}# mine\n`;
+      workplace.write({ [`lb1/${main}`]: edited });
+      expect((await collect('lb1')).stderr).toContain('KP628');
+      expect((await collect('--overwrite', 'lb1')).stderr).toContain('KP682');
       const { [`.edited/${main}`]: backup, ...copy } = readDirectory('lb1');
-      expect([backup, copy['.edited/.gitignore']]).toEqual([withScript, '*\n']);
+      expect([backup, copy['.edited/.gitignore']]).toEqual([edited, '*\n']);
       expect(JSON.stringify(copy)).not.toMatch(/hunter2|s3cr3t/);
-      expect((await collect('lb1')).stderr).toMatch(/3 files unchanged.*\nMasking is heuristic/);
+      expect((await collect('--mask-secrets', 'lb1')).stderr).toMatch(
+        /3 files unchanged.*\nMasking is heuristic/,
+      );
+    });
+
+    it('keeps exact copies out of Git until it masks them, and does not turn masked copies into exact ones', async () => {
+      const git = (...words: string[]) =>
+        execFileSync('git', words, { cwd: workplace.path(), encoding: 'utf8' });
+      writeHost('lb1', { [main]: withScript });
+      git('init', '--quiet');
+      await collect('--no-mask-secrets', 'lb1');
+      git('add', '--all');
+      expect(git('ls-files', 'lb1')).toBe('');
+      expect(readDirectory('lb1')[main]).toBe(withScript);
+      await collect('lb1');
+      git('add', '--all');
+      expect(git('show', `:lb1/${main}`)).toContain('auth_pass MASK');
+      const masked = readDirectory('lb1');
+      expect((await collect('--no-mask-secrets', 'lb1')).exitCode).toBe(2);
+      expect(readDirectory('lb1')).toEqual(masked);
+    });
+
+    it('masks an exact copy whose edit the node has too, and ignores an earlier backup', async () => {
+      writeHost('lb1', { [main]: withScript });
+      await collect('--no-mask-secrets', 'lb1');
+      rmSync(workplace.path('lb1/.gitignore'));
+      const edited = `${withScript}# mine\n`;
+      writeHost('lb1', { [main]: edited });
+      workplace.write({ [`lb1/${main}`]: edited, [`lb1/.edited/${main}`]: withScript });
+      expect((await collect('lb1')).exitCode).toBe(0);
+      expect(readDirectory('lb1')).toMatchObject({
+        [main]: expect.stringMatching(/auth_pass MASK.*# mine/s),
+        '.edited/.gitignore': '*\n',
+      });
+    });
+
+    it('adds a node to masked copies that were edited, and advises how to compare its password', async () => {
+      const configure = (priority: number) => buildSampleKeepalivedConf(priority);
+      writeHost('lb1', { [main]: configure(100) });
+      writeHost('lb2', { [main]: configure(90) });
+      writeHost('lb3', { [main]: configure(80).replace('s3cr3t', 'other') });
+      await collect('lb1', 'lb2');
+      workplace.write({ [`lb1/${main}`]: `${readDirectory('lb1')[main]}# mine\n` });
+      expect((await collect('lb3')).exitCode).toBe(0);
+      const nodes = ['lb1', 'lb2', 'lb3'];
+      const { exitCode, stderr } = await workplace.kp2pcm(['check', '--strict', ...nodes]);
+      expect([exitCode, stderr]).toEqual([0, expect.stringMatching(/note\[KP683\].*-o DIR/s)]);
+      await collect('-o', 'new', ...nodes);
+      expect((await workplace.kp2pcm(nodes.map((node) => `new/${node}`))).stderr).toContain('KP213');
     });
 
     it('names a script that it cannot read, and so does the page', async () => {
@@ -142,7 +194,8 @@ mysql -p$X </usr/local/etc/up.sql`,
 
     it('remembers a harmless word, and advises the recorded options when it collects again', async () => {
       writeHost('lb1', {
-        [main]: withScript.replace('/usr/local/bin/up', '"/usr/local/bin/up --token ring"'),
+        [main]: withScript,
+        'usr/local/bin/up': '#!/bin/sh\nTOKEN=ring\ncase $TOKEN in r*) mount /srv;; esac\n',
       });
       expect((await collect('--mask-secrets', 'lb1')).stderr).toMatch(/KP681.*--not-secret WORD/s);
       expect((await collect('--not-secret', 'ring', 'lb1')).stderr).toContain('kp2pcm -o migration/ lb1/');
@@ -172,7 +225,9 @@ mysql -p$X </usr/local/etc/up.sql`,
         return /note\[KP630\]: .* in (.*)/.exec(stderr)?.[1]?.split(', ');
       };
       const filesOf = (host: string) => [`${host}/${main}`, `${host}/usr/local/cloud.env`];
-      expect(await collectAndCheck('lb1', 'lb2')).toEqual(['lb1', 'lb2'].flatMap(filesOf));
+      expect(await collectAndCheck('--no-mask-secrets', 'lb1', 'lb2')).toEqual(
+        ['lb1', 'lb2'].flatMap(filesOf),
+      );
       expect(await collectAndCheck('--mask-secrets', 'lb1')).toEqual(filesOf('lb2'));
       expect(await collectAndCheck('--mask-secrets', 'lb1', 'lb2')).toBeUndefined();
     });
@@ -212,7 +267,7 @@ mysql -p$X </usr/local/etc/up.sql`,
         until [[ -s /run/vrrp.pid ]]; do sleep 0.02; done
         echo 0::/system.slice/${checkerUnit} >/run/cgroup; mount --bind /run/cgroup /proc/$!/cgroup`;
       writeHost('lb1', { [main]: withScript, 'usr/local/ha.conf': buildSampleKeepalivedConf(100), login });
-      expect((await collect('lb1')).exitCode).toBe(0);
+      expect((await collect('--no-mask-secrets', 'lb1')).exitCode).toBe(0);
       expect(readDirectory('lb1')[main]).toBe(withScript);
     });
 
@@ -231,7 +286,11 @@ mysql -p$X </usr/local/etc/up.sql`,
       });
       expect(readDirectory('lb1')).toEqual({ ...updated, [main]: 'edited' });
       await collect('--overwrite', 'lb1');
-      expect(readDirectory('lb1')).toEqual({ ...updated, [`.edited/${main}`]: 'edited' });
+      expect(readDirectory('lb1')).toEqual({
+        ...updated,
+        [`.edited/${main}`]: 'edited',
+        '.edited/.gitignore': '*\n',
+      });
     });
 
     it('does not write through a symbolic link, or into a directory of something else', async () => {

@@ -15,7 +15,7 @@ import { checkOutNodes, collectFiles } from './node-in-memory.ts';
 const workplace = useTemporaryDirectory();
 
 interface Setup {
-  readonly passwords?: readonly [string, string];
+  readonly passwords?: readonly string[];
   readonly head?: string;
   readonly notify?: string;
   readonly check?: string;
@@ -111,13 +111,38 @@ it('masks what the scripts use as a password, and still sees what they do', asyn
   expect(await translate(mask(nodes))).toEqual(exact);
 });
 
-it.each(['/usr/bin/mysqladmin -ptulip ping', '/usr/bin/curl https://hooks.example.com/tulip'])(
-  'refuses %s in keepalived.conf, and masks it once it is in a script',
-  async (notify) => {
-    await expect(collectPair({ notify }).then(mask)).rejects.toThrow(/KP681 db1\/.*conf:\d+ has a secret/);
-    expect(joinFiles(mask(await collectPair({ files: { '/opt/up': notify } })))).not.toContain('tulip');
-  },
-);
+it.each([
+  '/usr/bin/mysqladmin -ptulip ping',
+  '/usr/bin/curl https://hooks.example.com/tulip',
+  '/opt/up -u monitor -p tulip',
+])('masks the secret of %s in keepalived.conf, and the copies give the same plan', async (notify) => {
+  const nodes = await collectPair({ notify });
+  const masked = mask(nodes);
+  expect(joinFiles(masked)).toContain('KP2PCM_MASKED');
+  expect(joinFiles(masked)).not.toContain('tulip');
+  const exact = await translate(nodes);
+  expect(exact.plan).toBeDefined();
+  expect((await translate(masked)).plan).toEqual(exact.plan);
+});
+
+it.each<[string, Setup]>([
+  [
+    'its script uses as a password',
+    { check: '/opt/up tulips', files: { '/opt/up': 'redis-cli -a "$1" ping\n' } },
+  ],
+  ['repeats the VRRP password', { check: '/opt/up tulip77', passwords: ['tulip77', 'tulip77'] }],
+  ['has the VRRP password as a part', { check: '/opt/up tulip77/orders', passwords: ['tulip77', 'tulip77'] }],
+  ['looks random', { check: '/opt/up tulip23456madeup7ijklmnop' }],
+])('masks an argument in keepalived.conf that %s', async (_, setup) => {
+  const text = joinFiles(mask(await collectPair(setup)));
+  expect(text).toContain('script "/opt/up KP2PCM_MASKED');
+  expect(text).not.toContain('tulip');
+});
+
+it('refuses to mask a setting that is no command', async () => {
+  const nodes = await collectPair({ head: '$AUTH=lb\nglobal_defs {\nscript_user $AUTH\n}' });
+  expect(() => mask(nodes)).toThrow(/KP681 db1\/.*conf:1 has a secret/);
+});
 
 it('refuses a script that masking would change, until it reads its secret from a file', async () => {
   const withToken = (token: string): Promise<CollectedNode[]> =>
@@ -128,11 +153,8 @@ it('refuses a script that masking would change, until it reads its secret from a
   expect(await withToken('$(cat /opt/token)')).toHaveLength(2);
 });
 
-it.each([
-  ['a port', '/usr/bin/sudo -u postgres pg_isready -p5432'],
-  ['an ID that looks random', '/opt/up vnic.abcdefgh23456madeup7ijklmnop'],
-])('keeps %s that the plan needs, and names its line', async (_, check) => {
-  const nodes = await collectPair({ check });
+it('keeps a port that the plan needs, and names its line', async () => {
+  const nodes = await collectPair({ check: '/usr/bin/sudo -u postgres pg_isready -p5432' });
   const masked = mask(nodes);
   expect(masked[0]?.uncertainFiles).toEqual([{ path: 'db1/etc/keepalived/keepalived.conf', lines: [2] }]);
   expect(await translate(masked)).toEqual(await translate(nodes));
@@ -149,11 +171,6 @@ it.each<[string, string, Setup]>([
     "opt/up:1 .* after 'AUTH='",
     { check: '/opt/up', files: { '/opt/up': 'AUTH=radiusd\nsystemctl is-active $AUTH\n' } },
   ],
-  [
-    'haproxy1',
-    'conf:2 .* equals a VRRP password',
-    { check: '/usr/bin/docker top haproxy1', passwords: ['haproxy1', 'haproxy1'] },
-  ],
 ])(
   'shows where the plan needs %s, and gives the same plan once that word is called harmless',
   async (word, error, setup) => {
@@ -161,7 +178,7 @@ it.each<[string, string, Setup]>([
     expect(() => mask(nodes)).toThrow(new RegExp(`KP681 db1/\\S*${error}`));
     const masked = mask(nodes.map((node) => addHarmlessWords(node, [word, 'absent'])));
     expect(masked[0]?.facts.harmlessWords).toEqual([word]);
-    expect(joinFiles(masked)).not.toMatch(/tulip|auth_pass haproxy1/);
+    expect(joinFiles(masked)).not.toMatch(/tulip/);
     const [exact, copy] = [await translate(nodes), await translate(masked)];
     // Only the facts of the masked copies say that the word is no secret.
     const aboutSecrets = { maskedWords: [], scriptCopies: [] };
@@ -182,6 +199,15 @@ it('refuses passwords whose difference the labels would hide', async () => {
 it('refuses a password that it has not found in the text', async () => {
   const nodes = await collectPair({ passwords: ['$A', '$A'], head: '$A= \\\ntulip' });
   expect(() => mask(nodes)).toThrow('KP681');
+});
+
+it('notices different passwords of nodes that were masked together, also beside a node that was not', async () => {
+  const [first] = await collectPair({});
+  const [, ...others] = await collectPair({ passwords: ['tulip', 'tulip', 'lily'] });
+  checkOutNodes(workplace, [...mask(first ? [first] : []), ...mask(others)]);
+  expect((await workplace.kp2pcm(['check', 'db1/', 'db2/', 'db3/'])).stderr).toMatch(
+    /KP213.* on db3 than on db2/,
+  );
 });
 
 it('says that it cannot compare nodes that were masked separately', async () => {

@@ -26,18 +26,20 @@ import { ConnectionError, createRootLogin, type RemoteShell } from './remote-she
 export async function runCollectCommand(session: Session): Promise<CommandResult> {
   const {
     words,
-    options: { output = '.', notSecret = [] },
+    options: { output = '.', notSecret = [], maskSecrets: masks = true },
   } = session;
   const getDirectory = (destination: string): string => join(output, getHostOfDestination(destination), '/');
   const directories = words.map(getDirectory);
   const wrongUse = checkDestinations(words);
   if (wrongUse) return wrongUse;
+  const maskedDirectory = directories.find((path) => isMaskedDirectory(resolve(session.io.cwd, path)));
+  if (!masks && maskedDirectory)
+    return failWithUsageError(commandLineFindings.notWritten, {
+      summary: `'${maskedDirectory}' has masked copies, which --no-mask-secrets does not replace`,
+      detail: 'If Git tracks these files, it would stage their secrets in spite of a .gitignore.',
+      help: 'choose another place for the exact copies with -o DIR',
+    });
   const logIn = createRootLogin(session.io);
-  // A forgotten option must not put the secrets into a repository.
-  const masks =
-    session.options.maskSecrets ||
-    notSecret.length > 0 ||
-    directories.some((path) => isMaskedDirectory(resolve(session.io.cwd, path)));
   const results: CommandResult[] = [];
   // To compare the VRRP passwords, masking needs all nodes at once. Exact copies are written as soon as they arrive.
   for (const batch of masks ? [words] : words.map((destination) => [destination])) {
@@ -126,7 +128,7 @@ function storeNode(
   directory: string,
   { io, options }: Session,
 ): CommandResult {
-  const result = writeNodeDirectory(resolve(io.cwd, directory), node, options.overwrite ?? false);
+  const result = writeNodeDirectory(resolve(io.cwd, directory), node, exact, options.overwrite ?? false);
   if (result.kind === 'failed')
     return failWithUsageError(commandLineFindings.notWritten, {
       summary: `'${directory}' cannot be written: ${result.reason}`,
@@ -137,7 +139,7 @@ function storeNode(
       summary: `${directory} has files that were edited, or that kp2pcm collect did not write`,
       detail: 'Nothing was written for this node.',
       notes: result.paths.map((path) => ({ text: directory + path })),
-      help: 'choose another place with -o DIR, or use --overwrite, which keeps a copy of these files',
+      help: 'to add a node, name only that node; otherwise choose another place with -o DIR, or use --overwrite, which keeps a copy of these files',
     });
   const { name, distribution, keepalived, servers } = node.facts;
   const found = [
@@ -177,7 +179,7 @@ function reportSecrets(copy: CollectedNode, exact: CollectedNode, directory: str
         })
       : report(collectFindings.copiedSecret, {
           summary: `there is a password or another secret in ${paths}`,
-          help: 'collect with --mask-secrets before you commit or share the copy',
+          help: 'collect without --no-mask-secrets before you commit or share the copy',
         }),
   ];
 }

@@ -29,16 +29,27 @@ type WriteResult =
 
 const computeChecksum = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex');
 
-/** Writes the directory of a node completely or not at all. Files that the user has added are kept. */
-export function writeNodeDirectory(path: string, node: CollectedNode, overwrite: boolean): WriteResult {
+const [gitIgnoreName, ignoreAll] = ['.gitignore', Buffer.from('*\n')];
+
+/**
+ * Writes the directory of a node completely or not at all. Files that the user has added are kept.
+ * @param exact The node before masking. A copy that equals its file has no edit that could be lost.
+ */
+export function writeNodeDirectory(
+  path: string,
+  node: CollectedNode,
+  exact: CollectedNode,
+  overwrite: boolean,
+): WriteResult {
   try {
     const directory = resolveRealPath(path);
     const isNew = !existsSync(directory) || readdirSync(directory).length === 0;
     if (!isNew && ![checksumsName, 'etc/keepalived'].some((name) => existsSync(join(directory, name))))
       return { kind: 'failed', reason: 'it has other files, and no etc/keepalived' };
-    const checksums = [...node.files].map(([name, bytes]) => `${computeChecksum(bytes)}  ${name}\n`);
-    const files = new Map([...node.files, [checksumsName, Buffer.from(checksums.join(''))]]);
-    const { same, outdated, edited, added } = classifyPresentFiles(directory, files);
+    const copies = node.facts.maskedWith ? node.files : new Map(node.files).set(gitIgnoreName, ignoreAll);
+    const checksums = [...copies].map(([name, bytes]) => `${computeChecksum(bytes)}  ${name}\n`);
+    const files = new Map([...copies, [checksumsName, Buffer.from(checksums.join(''))]]);
+    const { same, outdated, edited, added } = classifyPresentFiles(directory, files, exact.files);
     if (edited.length > 0 && !overwrite) return { kind: 'edited', paths: edited };
     const hasDirectories = node.directories.every((name) => existsSync(join(directory, name)));
     if (same.length === files.size && outdated.length + edited.length === 0 && hasDirectories)
@@ -55,9 +66,12 @@ export function writeNodeDirectory(path: string, node: CollectedNode, overwrite:
       const asItIs = { recursive: true, verbatimSymlinks: true, preserveTimestamps: true };
       for (const name of added) cpSync(join(directory, name), join(staged, name), asItIs);
       for (const name of edited) cpSync(join(directory, name), join(staged, backup, name), asItIs);
-      // The edited files may be exact copies, with their secrets.
-      if (node.facts.maskedWith && edited.length > 0)
-        writeFileSync(join(staged, backup, '.gitignore'), '*\n');
+      // The edited files of this run and of earlier ones may be exact copies, with their secrets.
+      for (const entry of readdirSync(staged, { withFileTypes: true })) {
+        const file = join(staged, entry.name, gitIgnoreName);
+        if (entry.isDirectory() && /^\.edited(?:-\d+)?$/.test(entry.name) && !existsSync(file))
+          writeFileSync(file, ignoreAll, { flag: 'wx' });
+      }
     });
     return { kind: 'written', ...(edited.length > 0 && { backup }) };
   } catch (error) {
@@ -65,7 +79,7 @@ export function writeNodeDirectory(path: string, node: CollectedNode, overwrite:
   }
 }
 
-/** True if `kp2pcm collect --mask-secrets` wrote the directory. This also holds for facts with a merge conflict. */
+/** True if the directory has masked copies. This also holds for facts with a merge conflict. */
 export function isMaskedDirectory(path: string): boolean {
   return (
     tryReadOrUndefined(() => readNormalizedText(join(path, factsFileName)))?.includes('"maskedWith"') ?? false
@@ -83,6 +97,7 @@ type FileState = 'same' | 'outdated' | 'edited' | 'added';
 function classifyPresentFiles(
   directory: string,
   files: ReadonlyMap<string, Uint8Array>,
+  originals: ReadonlyMap<string, Uint8Array>,
 ): Record<FileState, string[]> {
   const lines = tryReadOrUndefined(() => readNormalizedText(join(directory, checksumsName))) ?? '';
   const recorded = new Map(
@@ -98,7 +113,9 @@ function classifyPresentFiles(
       Buffer.from(present.toString('latin1').replace(/\r?\n/g, end), 'latin1'),
     );
     const isAsCollected = [present, ...converted].some(
-      (bytes) => computeChecksum(bytes) === recorded.get(name) || (wanted && bytes.equals(wanted)),
+      (bytes) =>
+        computeChecksum(bytes) === recorded.get(name) ||
+        [wanted, originals.get(name)].some((other) => other && bytes.equals(other)),
     );
     return name === checksumsName || isAsCollected ? 'outdated' : 'edited';
   };

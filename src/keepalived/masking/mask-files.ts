@@ -1,9 +1,11 @@
+import { groupByKey } from '../../collections/group-by-key.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import { factsFileName } from '../node-facts.ts';
 import type { ReadInput } from '../node-input.ts';
 import { readNodeConfigurations } from '../read-nodes.ts';
 import { isMessageCommand, isRedirection, unknownText } from '../scripts/script-run.ts';
 import { listVariablesUsedAsPasswords } from '../secrets.ts';
+import { commandKeyword } from '../shown-arguments.ts';
 import { shownCharacters } from '../shown-source.ts';
 import { findSecretsInLine, type KnownSecrets, maskInCopies, splitAtSecrets } from './secrets-in-code.ts';
 import { createPasswordLabeller, type LinePiece, splitAtPasswords } from './vrrp-passwords.ts';
@@ -14,6 +16,8 @@ export interface Secret {
   readonly word: string;
   /** A `guess` only looks random, or may be a port. A `vrrp-password` repeats the value of auth_pass. */
   readonly kind: 'guess' | 'vrrp-password' | 'other';
+  /** True if a command of keepalived.conf has the word, and no other setting of this file has it. */
+  readonly isOnlyInCommands?: boolean;
 }
 
 export interface Masker {
@@ -31,12 +35,14 @@ export interface Masker {
 interface Piece {
   readonly text: string;
   readonly mask?: string;
+  /** Says which kind of line of keepalived.conf has the text. Absent in a comment and in a script. */
+  readonly place?: 'command' | 'setting';
 }
 
 /**
  * Finds the secrets in the configurations and scripts of all nodes, apart from the `harmlessWords` of their facts.
  * @param texts The files to mask, by their paths in `input.files`.
- * @param maskInCommands Replaces a secret in a command of keepalived.conf. The default makes a translation fail.
+ * @param maskInCommands Replaces a secret in a command of keepalived.conf.
  */
 export function createMasker(
   input: ReadInput,
@@ -49,9 +55,16 @@ export function createMasker(
     maskInCommands,
   );
   const secrets = [...files].flatMap(([path, pieces]) =>
-    [...new Set(pieces.flatMap(({ text, mask }) => (mask ? text : [])))].map(
-      (word): Secret => ({ path, word, kind: classify(word) }),
-    ),
+    [
+      ...groupByKey(
+        pieces.filter(({ mask }) => mask),
+        ({ text }) => text,
+      ),
+    ].map(([word, same]): Secret => {
+      const places = new Set(same.map(({ place }) => place));
+      const isOnlyInCommands = places.has('command') && !places.has('setting');
+      return { path, word, kind: classify(word), isOnlyInCommands };
+    }),
   );
   const mask: Masker['mask'] = (chosen) => {
     const keys = new Set(chosen.map(({ path, word }) => `${path}\0${word}`));
@@ -117,12 +130,26 @@ function splitFiles(
     splitAtSecrets(code, known).map((text, index) =>
       index % 2 === 0 || text === maskInCopies || harmlessWords.has(text) ? { text } : { text, mask },
     );
+  // An argument may have a secret as a part, as in user/PASSWORD. A path only happens to have it.
+  const splitAtRepetitions = (code: string): Piece[] =>
+    code.split(/([\s"']+)/).flatMap((word) => {
+      const text = [...known.values].find((value) => word.includes(value) && !harmlessWords.has(value));
+      if (text === undefined || text === maskInCopies || word.startsWith('/')) return { text: word };
+      return word
+        .split(text)
+        .flatMap((part) => [{ text, mask: maskInCommands }, { text: part }])
+        .slice(1);
+    });
   const labelPassword = createPasswordLabeller(passwords);
   const splitPiece = ({ kind, text }: LinePiece): Piece[] => {
     if (kind === 'password') return [{ text: labelPassword(text) }];
     if (kind === 'rest') return [{ text: maskInCopies }];
     if (kind === 'comment') return splitCode(text);
-    return kind === 'code' && mayHaveSecret.test(text) ? splitCode(text, maskInCommands) : [{ text }];
+    if (kind !== 'code' || !mayHaveSecret.test(text)) return [{ text }];
+    const place = commandLine.test(text) ? 'command' : 'setting';
+    return splitCode(text, maskInCommands)
+      .flatMap((piece) => (place === 'command' && !piece.mask ? splitAtRepetitions(piece.text) : piece))
+      .map((piece) => ({ ...piece, place }));
   };
   const splitFile = (path: string, text: string): Piece[] => {
     const lines = configurations.get(path);
@@ -136,6 +163,8 @@ function splitFiles(
   const files = new Map([...wanted].map(([path, text]) => [path, splitFile(path, text)]));
   return { configurationPaths, harmlessWords, files, classify };
 }
+
+const commandLine = new RegExp(String.raw`(?:^|[\s{=])${commandKeyword}\s`);
 
 /** Matches commands, definitions and URLs. A name or a digest stays, even if it is equal to a password. */
 const mayHaveSecret = /["=:/]|\s--?[a-z]/i;

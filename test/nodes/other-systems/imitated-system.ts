@@ -98,7 +98,7 @@ export function testAdvisedPairOn(manager: NetworkManager, imitation: Imitation)
   });
 
   it('gets one command that opens the firewalls of all three machines, for the nodes only', async () => {
-    await workstation.kp2pcm('collect', '--mask-secrets', ...workstation.logins.slice(0, 2));
+    await workstation.kp2pcm('collect', ...workstation.logins.slice(0, 2));
     await translate();
     const stopped = await workstation.tryKp2pcm(migrate);
     process.stdout.write(stopped.stdout + stopped.stderr);
