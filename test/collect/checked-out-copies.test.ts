@@ -71,7 +71,7 @@ it('gives the same plan after Git has converted the line ends, also with the fac
 
 it('does not take converted line ends for an edit', async () => {
   const [before, after] = [await collectFiles('db1', '# old\n'), await collectFiles('db1', '# new\n')];
-  writeNodeDirectory(workplace.path('db1'), before, false);
+  writeNodeDirectory(workplace.path('db1'), before, before, false);
   checkOutNodes(workplace, [before], '\r\n');
-  expect(writeNodeDirectory(workplace.path('db1'), after, false)).toEqual({ kind: 'written' });
+  expect(writeNodeDirectory(workplace.path('db1'), after, after, false)).toEqual({ kind: 'written' });
 });

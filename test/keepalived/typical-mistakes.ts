@@ -270,7 +270,7 @@ export const withSuggestion: readonly MistakeCase[] = [
   ['a check that nothing tracks', trackScriptDefinition + buildInstanceBlock(), 'KP169', 'chk_web'],
   [
     'a redirection behind the quotes',
-    `${scriptSecurityGlobals}${buildInstanceBlock('notify_master "/bin/note.sh take">  /tmp/note.log')}`,
+    `${scriptSecurityGlobals}${buildInstanceBlock('notify_master "/bin/note.sh master">  /tmp/note.log')}`,
     'KP113',
     '>',
   ],

@@ -117,3 +117,9 @@ it('diff reports a change of an argument that it hides', () => {
   expect(text).toContain('has other arguments');
   expect(text).not.toContain('Geheim');
 });
+
+it('no message repeats an argument that looks like a variable of a shell', () => {
+  const { diagnostics } = translateWithTrackScript('/opt/probe a$Geheim');
+  expect(diagnostics.find(({ code }) => code === 'KP162')?.summary).toMatch(/^'\$' needs a shell/);
+  expect(JSON.stringify(diagnostics)).not.toContain('Geheim');
+});

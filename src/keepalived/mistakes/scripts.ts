@@ -51,9 +51,7 @@ function checkCommandForShellSyntax({ directive }: BoundDirective, release: Rele
   const isPlain = word.quoted && getWordSourceText(word) !== undefined && !/['\\]/.test(word.value);
   const line = isDevice ? `: ${word.value}` : word.value;
   const shell = isDevice ? '/bin/bash' : '/bin/sh';
-  // A secret with a dollar sign looks like a variable.
-  const shownSyntax =
-    shellSyntax?.includes('$') && shellSyntax !== command ? hideWords(shellSyntax) : shellSyntax;
+  const shownSyntax = shellSyntax === command ? command : nameShellSyntax(shellSyntax ?? '');
   const suggestion =
     isPlain && !hasHiddenArgument(word.value)
       ? { at: word.span, text: `"${shell} -c '${line}'"` }
@@ -72,6 +70,12 @@ function checkCommandForShellSyntax({ directive }: BoundDirective, release: Rele
     help: 'put the line into a script file, or let a shell run it',
     suggestion,
   });
+}
+
+/** A secret with a dollar sign looks like a variable. Of such a word, a message names only the sign. */
+function nameShellSyntax(word: string): string {
+  const isHarmless = /^\$\([\w/]+\)?$/.test(word) || hideWords(word) === word;
+  return isHarmless ? word : (/[$`]/.exec(word)?.[0] ?? word);
 }
 
 /**

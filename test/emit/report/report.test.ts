@@ -288,7 +288,7 @@ test.each([
 });
 
 test('the report escapes every backtick in the command of a track script', () => {
-  const before = 'vrrp_script chk {\nscript "/bin/chk a`b`c `d e`"\n}\n';
+  const before = 'vrrp_script chk {\nscript "/bin/a`b`c`d`"\n}\n';
   const row = renderReportText(planNodes(renderVrrpPair({ before, lines: 'track_script {\nchk\n}' })).plan)
     .split('\n')
     .find((line) => line.startsWith('| check-chk'));
@@ -306,13 +306,13 @@ test('the report does not repeat a paragraph that applies to several VIPs', () =
 
 test('the report shows a notify script with its own arguments, those that Keepalived adds, and its changed behaviour', () => {
   const buildNodeConfiguration = (name: string) =>
-    `vrrp_instance A {\ninterface eth0\nvirtual_router_id 5\nvirtual_ipaddress {\n10.0.0.5/24\n}\nnotify "/bin/up 'two words' @${name}" root\nnotify_fault /bin/down\n}\n`;
+    `vrrp_instance A {\ninterface eth0\nvirtual_router_id 5\nvirtual_ipaddress {\n10.0.0.5/24\n}\nnotify "/bin/logger 'two words' @${name}" root\nnotify_fault /bin/down\n}\n`;
   const { plan } = planNodes({ lb1: buildNodeConfiguration('x'), lb2: buildNodeConfiguration('y') });
   const text = renderReportText(plan);
   expect(text).toContain(
-    "| A on lb2 | at every state change | /bin/up 'two words' @y INSTANCE A STATE PRIORITY (as root) |",
+    "| A on lb2 | at every state change | /bin/logger 'two words' @y INSTANCE A STATE PRIORITY (as root) |",
   );
-  expect(renderRunbookText(plan)).toContain("for example: /bin/up 'two words' @x INSTANCE A MASTER 100.");
+  expect(renderRunbookText(plan)).toContain("for example: /bin/logger 'two words' @x INSTANCE A MASTER 100.");
   const [differences, notify] = text.split('## Differences')[1]?.split('## Notify scripts') ?? [];
   expect(notify).toContain('  - vrrp_instance A/notify_fault (');
   expect(differences).not.toContain('notify_fault');
