@@ -83,7 +83,7 @@ function hideArgument(words: readonly string[], word: string): string {
     (programWithoutSecrets.test(program) && !/^(?:echo|printf)$/.test(program) && !/\$\(|`/.test(word)) ||
     (/^(?:sudo|runuser|su)$/.test(program) && /^(?:-i?u|su|-l?)$/.test(before)) ||
     // A token in Base64 looks like the assignment of an empty value.
-    (!/^\w+=+$/.test(word) && isHarmlessArgument(program, before, word));
+    (!/^\w+=+$/.test(word) && isHarmlessArgument(program, before, word.replace(/[;>]$/, '')));
   if (isHarmless) return word;
   const start = words.length === 0 ? /^\w+=/.exec(word) : shownStart.exec(word);
   return (start?.[0] ?? '') + maskedSecret;

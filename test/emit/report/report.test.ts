@@ -288,7 +288,7 @@ test.each([
 });
 
 test('the report escapes every backtick in the command of a track script', () => {
-  const before = 'vrrp_script chk {\nscript "/bin/a`b`c`d`"\n}\n';
+  const before = 'vrrp_script chk {\nscript "/bin/chk ` date ` ` id `"\n}\n';
   const row = renderReportText(planNodes(renderVrrpPair({ before, lines: 'track_script {\nchk\n}' })).plan)
     .split('\n')
     .find((line) => line.startsWith('| check-chk'));
