@@ -1,3 +1,4 @@
+import { hideSecretsOfStoredPlans } from '../earlier-releases/stored-secrets.ts';
 import { listLossesOfAvailability } from '../emit/report/gain-and-cost/costs.ts';
 import { chooseFirstStep, judgePlan } from '../emit/report/gain-and-cost/verdict.ts';
 import { listOpenTasks } from '../emit/report/open-tasks.ts';
@@ -28,6 +29,13 @@ export interface Compared extends WrittenFiles {
 
 /** Compares two plans and their generated files. */
 export function compareBundles(before: Compared, after: Compared): Comparison {
+  return hideSecretsOfStoredPlans(
+    compareUnmasked(before, after),
+    [before.plan ?? [], after.plan ?? []].flat(),
+  );
+}
+
+function compareUnmasked(before: Compared, after: Compared): Comparison {
   const edited = [...(before.edited ?? []), ...(after.edited ?? [])];
   const mayBeReworded = !isSameKp2pcmBuild(before.build, after.build);
   const rewordedOldPlan =

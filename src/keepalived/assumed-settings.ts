@@ -1,6 +1,7 @@
 import type { LogicalText } from '../../grammar/reader/logical-text.ts';
 import { compareText } from '../../grammar/source/diagnostic.ts';
-import { maskCommandPasswords } from './secrets.ts';
+import { secretPlaceholders } from './command-secrets.ts';
+import { maskCommandPasswords, maskedSecret } from './secrets.ts';
 
 // templates/scripts/keepalived/keepalived-settings.sh reads the same settings on the nodes, and must have the same four lists.
 const matchFirstWord = (words: readonly string[]) => new RegExp(`^(?:${words.join('|')})(?: |$)`);
@@ -44,7 +45,7 @@ function listComparedSettings({ lines }: LogicalText): string[] {
       last = '';
       continue;
     }
-    const text = normalizeLine(maskCommandPasswords(line));
+    const text = normalizeLine(maskCommandPasswords(line).replace(secretPlaceholders, maskedSecret));
     if (text === '') continue;
     last = text;
     if (isCompared(openBlocks, text)) settings.add([...openBlocks, text].join(' > '));

@@ -11,6 +11,7 @@ import {
 import type { FileContent, FileTree } from '../../grammar/source/file-tree.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
 import { correctCopyWithFacts } from './collected-files.ts';
+import { type HiddenCommand, hideSecretsOfCommands } from './command-secrets.ts';
 import { detectTemplateOrPastedText } from './mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 import {
@@ -100,6 +101,7 @@ type NodeReading = PreprocessedNode &
   Partial<ReturnType<typeof analyseScripts>> & {
     readonly unread: readonly Diagnostic[];
     readonly diagnostics: readonly Diagnostic[];
+    readonly hiddenCommands?: readonly HiddenCommand[];
   };
 
 /**
@@ -117,7 +119,8 @@ function readConfigurationOfOneNode(
   const files = collected ? collected.files : givenFiles;
   const includable = collected ? { ...collected, files: confineToNodeDirectory(files, path) } : { files };
   const reading = preprocessNodeConfiguration({ path, configId, release, ...includable, ...includes });
-  const { value: text } = reading;
+  const { logical, hiddenCommands } = hideSecretsOfCommands(reading.value.logical, release);
+  const text = { ...reading.value, logical };
   // Store the messages about reading the files separately from the messages about parsing them. Callers check this list
   // for read errors, which mean that part of the configuration is missing.
   const unread = limitWarningsAndNotes([...errors, ...reading.diagnostics]);
@@ -141,7 +144,15 @@ function readConfigurationOfOneNode(
     facts,
   );
   const diagnostics = [ast, interpretation].flatMap((stage) => limitWarningsAndNotes(stage.diagnostics));
-  return { name, path, text, unread, diagnostics, ...analyseScripts(value, node, files, facts) };
+  return {
+    name,
+    path,
+    text,
+    unread,
+    diagnostics,
+    hiddenCommands,
+    ...analyseScripts(value, node, files, facts),
+  };
 }
 
 /** Adds to a configuration what its check and notify scripts do. */

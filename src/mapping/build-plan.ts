@@ -4,9 +4,6 @@ import { isReleaseAtLeast } from '../../grammar/source/release.ts';
 import type { FailoverCluster } from '../cluster/failover-cluster.ts';
 import { groupByKey } from '../collections/group-by-key.ts';
 import type { Companion } from '../companion/companion.ts';
-import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
-import { commandContainsPassword } from '../keepalived/secrets.ts';
-import { walkDirectiveTree } from '../keepalived/words/bound-directive.ts';
 import { ElementIds, makeRuleIdsUnique } from '../plan/element-ids.ts';
 import type {
   CheckOffer,
@@ -72,44 +69,6 @@ import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 import { listRoleChecks } from './tracking/role-checks.ts';
 
 /**
- * Limits the length of the warning about passwords in script commands. After the first command with a password, the
- * warning lists at most this many more.
- */
-const maxExtraPasswordLines = 10;
-
-/**
- * Creates one warning that lists the script commands containing a password. kp2pcm copies those commands unchanged into
- * its output.
- */
-function warnOfPasswordsInCommands(configurations: readonly NodeConfiguration[]): Diagnostic[] {
-  const [first, ...others] = configurations.flatMap(({ directives, ignored }) =>
-    [...walkDirectiveTree(directives)].filter(
-      (line) =>
-        line.spec?.type === 'script' &&
-        !line.verdict &&
-        !ignored.has(line) &&
-        commandContainsPassword(line.directive.text),
-    ),
-  );
-  if (!first) return [];
-  const { words, span } = first.directive;
-  const keyword = words[0].value;
-  return [
-    report(pacemakerFindings.passwordInCommand, {
-      summary: `the command of ${keyword === 'script' ? 'a vrrp_script' : keyword} contains a password`,
-      detail:
-        'The password is in the generated files, where anyone with access to their repository can read ' +
-        'it. It is also in the cluster configuration, which the group haclient can read.',
-      at: span,
-      notes: others
-        .slice(0, maxExtraPasswordLines)
-        .map(({ directive }) => ({ text: 'this command also contains a password', at: directive.span })),
-      help: 'move the command into a script that only its user can read (chmod 700), and write the path of that script here',
-    }),
-  ];
-}
-
-/**
  * Applies all translation rules to the Keepalived cluster and assembles the migration plan. Returns no plan if there is
  * nothing for Pacemaker to run.
  * @param readerLines The preprocessor lines of each keepalived.conf, such as `include` and variable definitions.
@@ -170,7 +129,6 @@ export function buildPlan(
       ...collectFromTranslationResults(ruleResults, 'diagnostics'),
       ...(companion ? validateCompanion(companion, context, value) : []),
       ...(companion ? warnOfShortFailureTimeouts(value, companion) : []),
-      ...warnOfPasswordsInCommands(cluster.configurations),
       ...reportValuesNotStorableInCib(value),
       ...warnOfSystemdUnitsThatNeverFail(value, cluster.configurations),
       ...createManualStepsForUntranslatedLines(value.fates).map(({ title, instruction, from: [first] }) =>

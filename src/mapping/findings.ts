@@ -249,11 +249,14 @@ export const pacemakerFindings = defineMessageTypes({
     Without fencing, each partition of a split cluster promotes its own copy of the database.
     Both copies accept writes, and the writes of one side are lost when the nodes are in contact again.
     Keepalived had the same risk. To prevent it, add fencing devices to kp2pcm.yaml.`,
-  passwordInCommand: `KP385 warning: a command contains a password
-    The command needs its password, so the password appears wherever the command does.
-    It is in the scripts and plan.json, and anyone with access to their repository can read it there.
-    It is also in the cluster configuration, which the group haclient can read.
-    Move the password, or the whole command, into a file on the nodes that only the script’s user can read.`,
+  passwordInCommand: `KP385 note: a command contains a password
+    The generated files and the cluster configuration have a placeholder instead. migrate.sh takes the password from
+    the keepalived.conf of each node, and stores it there in /var/lib/kp2pcm/secrets, which only root can read.
+    If kp2pcm has taken a harmless word for a password, the command works all the same.`,
+  secretCannotBeInserted: `KP399 error: the cluster cannot insert a password here
+    kp2pcm writes no password of a command into its output, and only migrate.sh stores passwords on the nodes.
+    They can be arguments of checks, notify scripts and other commands, and parts of the URL of Keepalived’s health checker.
+    They cannot be in the path of a program, in the files of ldirectord, or in the output for other tools.`,
   scriptAsksForKeepalived: `KP386 warning: a check tests whether Keepalived is running
     Keepalived runs its checks itself, so such a check always succeeds under Keepalived.
     The cutover stops Keepalived, and Pacemaker then runs the check. The check fails on all nodes,

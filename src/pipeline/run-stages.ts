@@ -34,6 +34,7 @@ import { applyStandbyChecksToElections } from '../plan/standby-scripts.ts';
 import { addWarningsToPlan } from '../plan/warnings.ts';
 import { adjustVrrpSimulationToMatchPacemaker } from '../verify/deviations.ts';
 import { findAdvice } from './advice.ts';
+import { listCommandsWithSecrets, reportSecretsOfCommands } from './commands-with-secrets.ts';
 import type { TranslateInput, Translation } from './input-and-result.ts';
 import { refuseMasksInPlan } from './masks-in-plan.ts';
 import { addScriptCopies } from './script-copies.ts';
@@ -93,12 +94,17 @@ function translateConfigurations(
   const clusterWarnings = warnIfHostsFormSeveralClusters(nodes, configurations);
   const completed = addParametersFromFacts(options, cluster.value);
   const planned = buildPlan(cluster.value, readerLines, completed.value);
-  const body = planned.value && { ...planned.value, assumedSettings: mergeAssumedSettings(readings) };
+  const body = planned.value && {
+    ...planned.value,
+    assumedSettings: mergeAssumedSettings(readings),
+    ...listCommandsWithSecrets(planned.value, readings),
+  };
   const planMessages = [
     ...cluster.diagnostics,
     ...completed.diagnostics,
     ...planned.diagnostics,
     ...refuseMasksInPlan(body),
+    ...(body ? reportSecretsOfCommands(body, readings) : []),
   ];
   if (body && !hasErrors([...diagnostics, ...planMessages])) {
     const elections = applyStandbyChecksToElections(

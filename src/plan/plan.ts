@@ -1,6 +1,7 @@
 import type { Span, WarningEffect } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import type { Advice, ServiceCheck } from './advice.ts';
+import type { CommandWithSecrets } from './command-with-secrets.ts';
 import type { ScriptCopy } from './script-copy.ts';
 import type { KeepalivedStops } from './standby-scripts.ts';
 
@@ -652,6 +653,8 @@ export interface Plan {
   /** The checks that fail on some nodes by design. Absent if kp2pcm.yaml declares none. */
   readonly roleChecks?: readonly RoleCheck[];
   readonly secrets: readonly PlanSecret[];
+  /** The commands whose secrets migrate.sh takes from keepalived.conf on the nodes. Absent if there are none. */
+  readonly commandsWithSecrets?: readonly CommandWithSecrets[];
   /** The user's scripts that must exist on the nodes. The field is absent if there are none. */
   readonly scripts?: readonly NeededScript[];
   /**

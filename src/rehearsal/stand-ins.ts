@@ -1,3 +1,4 @@
+import { secretPlaceholders } from '../keepalived/command-secrets.ts';
 import { computePriorityAdjustment } from '../keepalived/election.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { copySuffix } from '../keepalived/scripts/line-edits.ts';
@@ -115,7 +116,7 @@ function addStubs({ nodes }: Layout, action: string, appended: number, argv: rea
 
 /** Checks with the same command share one stub. It has the number of the first of them. */
 const findStubNumber = ({ scripts }: ConfiguredNode, argv: readonly string[]): number =>
-  scripts.findIndex((script) => script.argv.join('\0') === argv.join('\0'));
+  scripts.findIndex((script) => isSameCall(script.argv, argv));
 
 /** A command that serves several states or instances gets one stub, which logs all of them, such as BACKUP/FAULT. */
 function writeNotifyStubs(layout: Layout, { instances, syncGroups }: NodeConfiguration): string[] {
@@ -133,7 +134,7 @@ function writeNotifyStubs(layout: Layout, { instances, syncGroups }: NodeConfigu
       return addStubs(layout, `${action} "$@"`, 4, argv);
     }
     const alike = scripts.filter(
-      (other) => other.script.event !== 'any' && other.script.argv.join('\0') === argv.join('\0'),
+      (other) => other.script.event !== 'any' && isSameCall(other.script.argv, argv),
     );
     const [owner = '', state = ''] = [
       alike.map((other) => other.name),
@@ -235,9 +236,15 @@ export const writeUnitSwitch = (unit: string, fails: boolean): string =>
  */
 export function writeSingleFailureAtCutover({ configured }: RehearsalNode): string {
   const tolerant = configured.scripts.filter(({ argv }) =>
-    configured.scripts.every((other) => other.fall > 1 || other.argv.join('\0') !== argv.join('\0')),
+    configured.scripts.every((other) => other.fall > 1 || !isSameCall(other.argv, argv)),
   );
   return tolerant
     .map(({ argv }) => callFunction('fail_once_after_keepalived', findStubNumber(configured, argv)))
     .join('\n');
+}
+
+/** A stub cannot tell two commands apart that differ only in their secrets. */
+function isSameCall(one: readonly string[], other: readonly string[]): boolean {
+  const [first, second] = [one, other].map((argv) => argv.join('\0').replace(secretPlaceholders, ''));
+  return first === second;
 }

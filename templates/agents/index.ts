@@ -98,6 +98,9 @@ export const agentText = {
 /** The shell program that applies enable_script_security to a command that systemd runs. */
 export const runIfSafeText: string = inlineSourcedFiles(getFileText('run-if-safe'));
 
+/** The shell program that puts the stored secrets into a command that systemd runs. */
+export const runWithSecretsText: string = inlineSourcedFiles(getFileText('run-with-secrets'));
+
 /** Returns the path at which Pacemaker expects the agent `ocf:kp2pcm:NAME`. */
 export function getAgentInstallPath(name: AgentName): string {
   return `/usr/lib/ocf/resource.d/kp2pcm/${name}`;

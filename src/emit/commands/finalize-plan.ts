@@ -3,6 +3,7 @@ import { type Plan, type PlanBody, planFormat, type Resource } from '../../plan/
 import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
 import { isPartOfLinkWait } from '../../plan/returning-link.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
+import { computeShortHash } from '../../text/short-hash.ts';
 import { buildOrderedPcsCommands } from './commands.ts';
 import { replaceVariablesWithDefaults } from './words.ts';
 
@@ -50,24 +51,4 @@ function choosePlanId(plan: PlanBody, earlierPlan: Plan | undefined): string {
   const planId = computePlanId(plan);
   const isSameLoadBalancer = Array.isArray(earlierPlan?.balancers) && computePlanId(earlierPlan) === planId;
   return isSameLoadBalancer && /^[0-9a-f]{12}$/.test(earlierPlan.planId) ? earlierPlan.planId : planId;
-}
-
-/**
- * Hashes a text to twelve hexadecimal digits. The hash only distinguishes plans and is not cryptographically secure.
- */
-function computeShortHash(text: string): string {
-  // The loop computes two 32-bit hashes, FNV-1a and a variant with another multiplier. The result uses 48 of the 64
-  // bits.
-  let first = 0x811c9dc5;
-  let second = 0x01000193;
-  for (let index = 0; index < text.length; index++) {
-    const code = text.charCodeAt(index);
-    first = Math.imul(first ^ code, 0x01000193);
-    second = Math.imul(second ^ code, 0x85ebca6b);
-  }
-  return (toHexadecimal(first ^ (second >>> 15)) + toHexadecimal(second ^ (first >>> 13))).slice(0, 12);
-}
-
-function toHexadecimal(value: number): string {
-  return (value >>> 0).toString(16).padStart(8, '0');
 }

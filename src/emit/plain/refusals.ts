@@ -144,7 +144,13 @@ function findUnsupportedSettings(plan: Plan): UnsupportedFeature[] {
       'sbd resets a node that loses quorum. Only the full scripts check the watchdog, and start and stop the nodes in an order that resets none of them.',
     origin: plan.cluster.origins.fencing,
   };
-  return [...settings, ...overwrittenFiles, ...(plan.cluster.watchdog ? [watchdog] : [])];
+  const secrets = (plan.commandsWithSecrets ?? []).map(({ from }) => ({
+    what: 'a command with a password',
+    reason:
+      'Only the full script takes the password from the nodes, and keeps it out of the generated files.',
+    origin: { from: [from] },
+  }));
+  return [...settings, ...overwrittenFiles, ...secrets, ...(plan.cluster.watchdog ? [watchdog] : [])];
 }
 
 function findChecksThatNeedKeepalivedRunning(diagnostics: readonly Diagnostic[]): UnsupportedFeature[] {

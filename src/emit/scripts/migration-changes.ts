@@ -56,6 +56,7 @@ export const otherMigrationChanges: ChangesByStep = {
     ['balancers', 'It reloads the health checker. If ldirectord replaces Keepalived, it kills the latter.', 'systemctl reload-or-restart keepalived-checker; pkill; systemctl kill keepalived-checker; systemctl stop keepalived-checker'],
     ['current-copy-adoption', 'If the parameters of Redis change, it stops all servers first, with a temporary constraint.', 'cibadmin --modify'],
     ['earlier-database-agents', 'It deletes the records and drop-ins that earlier releases kept for a database.'],
+    ['earlier-secrets', 'It deletes the stored scripts of kp2pcm 1 and shortens its log, because they have passwords.'],
     ['routes', "If it changes the agent of a route, it sets Keepalived's protocol number.", 'ip route change'],
   ],
   '6. cutover': [
@@ -99,6 +100,7 @@ export function listMigrationChanges(plan: Plan): ChangesByStep {
     '3. prepare': [
       ['packages', 'With --install, adds these packages and those of declare_needs(), but upgrades none.', `apt-get install ${packages.join(' ')} (or dnf install)`],
       ['migrate', 'Starts pcsd on TCP port 2224.', 'systemctl enable --now pcsd'],
+      ['store-secrets', "Copies the passwords of commands from each node's keepalived.conf, for root only.", '', '/var/lib/kp2pcm/secrets/'],
       ...listInstalledFiles(plan),
       ['standby-install', 'Copies the FILE of each copy_script below, with its owner and mode.', '', 'FILE.kp2pcm /var/lib/kp2pcm/spare-copies/'],
     ],

@@ -245,5 +245,9 @@ export function listRequirementsAsShellCommands(plan: Plan): CommandWord[][] {
       services.length > 0 ? [['declare_virtual_servers', formatNodeName(node), ...services]] : [],
     ),
     ...secrets.map(({ placeholder, kind, source }) => ['needs_secret', placeholder, kind, source]),
+    ...(plan.commandsWithSecrets ?? []).map(({ node, isAssumed, place, words }) => [
+      ...['needs_secrets_of_command', 'on', formatNodeName(node), isAssumed ? 'like' : 'at', place],
+      ...words,
+    ]),
   ];
 }

@@ -96,6 +96,9 @@ const hasReplicaGuard = createAgentUsagePredicate(/^ocf:kp2pcm:replica-guard$/);
 const mayFollowDatabase = (plan: Plan): boolean =>
   mayFollowAgent('ocf:heartbeat:pgsqlms')(plan) || mayFollowAgent('ocf:heartbeat:redis')(plan);
 
+const hasCommandsWithSecrets = ({ commandsWithSecrets = [] }: Plan): boolean =>
+  commandsWithSecrets.length > 0;
+
 const hasMounts = (plan: Plan): boolean => getResourceLookupTables(plan).hasMounts;
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
@@ -169,6 +172,17 @@ const parts: readonly ScriptPart[] = [
   { name: 'remove-plan', for: 'updates', in: scriptsThatChangeCluster },
   { name: 'packages', for: 'steps', in: ['migrate.sh'] },
   { name: 'install-files', for: 'steps', in: ['migrate.sh'] },
+  { name: 'find-secrets', for: 'checks', in: ['migrate.sh'], when: hasCommandsWithSecrets },
+  { name: 'store-secrets', for: 'steps', in: ['migrate.sh'], when: hasCommandsWithSecrets },
+  { name: 'earlier-secrets', for: 'updates', in: ['migrate.sh'], when: hasCommandsWithSecrets },
+  { name: 'missing-secrets', for: 'checks', in: scriptsThatRunChecks, when: hasCommandsWithSecrets },
+  // A later plan with the same ID may have secrets, although this one has none.
+  {
+    name: 'remove-secrets',
+    for: 'rollback',
+    in: ['rollback.sh'],
+    when: (plan) => hasUserScripts(plan) || hasEditableFiles(plan),
+  },
   { name: 'preflight', for: 'checks', in: ['migrate.sh'] },
   { name: 'cluster', for: 'steps', in: ['migrate.sh'] },
   { name: 'corosync-network', for: 'checks', in: ['migrate.sh'], when: hasAssumedSettings },

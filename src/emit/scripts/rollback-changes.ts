@@ -40,6 +40,7 @@ export const rollbackChanges: ChangesByStep = {
     ['quorum-device-unpin', 'Deletes the quorum device from /etc/hosts, if migrate.sh has added it.'],
     ['services', 'Gives systemd the UNIT of each service that was enabled, and deletes its drop-ins, its links and its unit kp2pcm-wait.', 'systemctl enable --now UNIT'],
     ['standby-rollback', 'Deletes each FILE.kp2pcm, /var/lib/kp2pcm/spare-copies/, /usr/local/sbin/kp2pcm-standby, and the unit and drop-in kp2pcm-unstandby in /etc/systemd/system/.'],
+    ['remove-secrets', 'Deletes the stored passwords of commands in /var/lib/kp2pcm/secrets/, if there are any.'],
     ['remove-plan', 'Deletes unused agents in /usr/lib/ocf/resource.d/kp2pcm/, and their state in /run/resource-agents/.'],
   ],
   'Any step': [['run', 'Tells systemd about changed or stopped units.', 'systemctl daemon-reload; systemctl reset-failed']],

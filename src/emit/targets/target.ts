@@ -1,6 +1,7 @@
 import { type Diagnostic, type Reported, report } from '../../../grammar/source/diagnostic.ts';
 import { convertLineAndColumnToRange } from '../../mapping/contribution.ts';
 import { pacemakerFindings } from '../../mapping/findings.ts';
+import type { CommandWithSecrets } from '../../plan/command-with-secrets.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
@@ -86,6 +87,8 @@ export function emitTarget(
   pcs?: PcsDialect,
 ): Reported<string | undefined> {
   const write = writers[outputFileName];
+  const [withSecret] = plan.commandsWithSecrets ?? [];
+  if (withSecret) return { value: undefined, diagnostics: [refuseSecret(outputFileName, withSecret)] };
   // install-files.sh contains no resource parameters, so there is nothing to validate.
   if (outputFileName === 'install-files.sh') return { value: write(plan), diagnostics: [] };
   // Some characters cannot be stored in a resource parameter. crmsh has its own limits. The other formats are limited
@@ -109,6 +112,15 @@ export function emitTarget(
   const warnings =
     outputFileName === 'ha_cluster.yml' ? primitives.flatMap(reportOmittedPerNodeParameters) : [];
   return { value: errors.length === 0 ? write(plan, pcs) : undefined, diagnostics: [...errors, ...warnings] };
+}
+
+/** Without its secret, the cluster would ignore a check and skip a notify script. */
+function refuseSecret(outputFileName: TargetName, { place, from }: CommandWithSecrets): Diagnostic {
+  return report(pacemakerFindings.secretCannotBeInserted, {
+    summary: `${outputFileName} cannot bring the password of ${escapeToSingleLine(place)} to the nodes`,
+    at: convertLineAndColumnToRange(from),
+    help: 'use migrate.sh, or move the command into a script on the nodes and translate a file that names this script',
+  });
 }
 
 /**

@@ -1,4 +1,5 @@
-import { runIfSafeText } from '../../../templates/agents/index.ts';
+import { runIfSafeText, runWithSecretsText } from '../../../templates/agents/index.ts';
+import { listSecretPlaceholders } from '../../keepalived/command-secrets.ts';
 import type { NodeConfiguration } from '../../keepalived/node-configuration.ts';
 import type { PlanFile } from '../../plan/plan.ts';
 import { quoteForSystemd } from '../../shell/quote-text.ts';
@@ -21,7 +22,9 @@ export const processScripts: Rule = {
     return {
       // If every node gets the same systemd drop-in, the plan lists the drop-in only once.
       files: [
-        ...(nodeFiles.some(({ content }) => content.includes(securityTest.path)) ? [securityTest] : []),
+        ...[securityTest, secretsInserter].filter(({ path }) =>
+          nodeFiles.some(({ content }) => content.includes(path)),
+        ),
         ...(isShared ? configurations.slice(0, 1).flatMap(buildPacemakerDropIn) : nodeFiles),
       ],
       outcomes: cluster.configurations.flatMap((node) => [
@@ -40,6 +43,13 @@ const securityTest: PlanFile = {
   mode: '0644',
   content: runIfSafeText,
   why: 'applies enable_script_security to startup_script and shutdown_script',
+};
+
+const secretsInserter: PlanFile = {
+  path: '/etc/systemd/system/pacemaker.service.d/kp2pcm-run-with-secrets',
+  mode: '0644',
+  content: runWithSecretsText,
+  why: 'puts the stored passwords into startup_script and shutdown_script',
 };
 
 /** The default start timeout of pacemaker.service, which also covers the ExecStartPre commands. */
@@ -104,7 +114,15 @@ function formatScriptAsSystemdCommand(
     '--',
   ];
   const test = hasScriptSecurity ? ['/bin/sh', securityTest.path] : [];
-  const words = [...(account ?? []), '/usr/bin/timeout', String(timeoutSeconds), ...test, ...argv];
+  const inserter = listSecretPlaceholders(argv.join(' ')).length > 0 ? ['/bin/sh', secretsInserter.path] : [];
+  const words = [
+    ...inserter,
+    ...(account ?? []),
+    '/usr/bin/timeout',
+    String(timeoutSeconds),
+    ...test,
+    ...argv,
+  ];
   return words.map((word) => (/^[\w./-]+$/.test(word) ? word : quoteForSystemd(word))).join(' ');
 }
 

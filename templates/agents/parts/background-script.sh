@@ -3,7 +3,7 @@
 # Starts a notify script or a FIFO reader script, whose exit status is ignored. Fails if the script is refused.
 start_background_script() { # FILE-THAT-MARKS-TRUST COMMAND ARGUMENT ...
   restore_script_copies "$*"
-  if is_script_refused "$1" "$2"; then
+  if is_script_refused "$1" "$2" || is_secret_missing "$*"; then
     log_to_syslog "$refusal"
     return 1
   fi

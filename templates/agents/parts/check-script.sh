@@ -68,8 +68,10 @@ run_track_command_check() {
       apply_rise_and_fall 0 'the script cannot be run'
       ;;
     *)
-      if [ "$status" != 0 ] && [ "$value" != 1 ]; then message=$(print_last_output); else message=; fi
-      apply_rise_and_fall "$((status != 0))" "${problem:-the script exited with status $status}$message"
+      output_file=$state_folder/track-$id.state.failure
+      if [ "$status" != 0 ]; then (umask 077 && print_last_output >"$output_file"); fi
+      apply_rise_and_fall "$((status != 0))" \
+        "${problem:-the script exited with status $status}; the output of its last failure is in $output_file"
       ;;
   esac
 }
@@ -83,17 +85,18 @@ withdraw_check_result() {
   delete_node_attribute
 }
 
+# The output may have a password, so it is not logged, and only root can read it. check.sh names the file.
 # The output is saved when its last writer has ended. So there is none if the script has left a daemon behind.
 print_last_output() {
   for _ in 1 2 3 4 5; do [ -s "$state_file.output" ] || sleep 0.02; done
-  tr -cd '[:print:]\n' <"$state_file.output" | awk 'NF { last = $0 } END { if (last != "") print ": " substr(last, 1, 200) }'
+  tr -cd '[:print:]\n' <"$state_file.output" | awk 'NF { last = $0 } END { if (last != "") print last }'
 }
 
 # Runs a track script once. Sets `status` to its exit status, and `problem` to the reason if it could not run or timed
 # out. The run has its own session, because Pacemaker kills the process group of a monitor that it cancels.
 run_command() { # PROGRAM
   restore_script_copies "$command"
-  if is_script_refused "$state_file.trusted" "$1"; then problem=refused && return; fi
+  if is_script_refused "$state_file.trusted" "$1" || is_secret_missing "$*"; then problem=refused && return; fi
   refusal="the script is missing or not executable: $1"
   # kp2pcm-standby writes to this file. The cutover needs a result from the action `adopt` in any case.
   case ${action:-}:$command in adopt:*) rm -f "$state_file.callers" ;; *kp2pcm*) true >"$state_file.callers" ;; esac

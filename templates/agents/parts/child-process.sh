@@ -109,6 +109,7 @@ print_launcher() { # check|background COMMAND ARGUMENT ...
   printf '{ exec </dev/null; set -- %s' "$1"
   shift
   for word in "$use_symlink_paths" "$@"; do
+    insert_secrets_into_word || return # Without its closing brace, the shell runs nothing.
     printf " '"
     while [ "${word#*\'}" != "$word" ]; do
       printf "%s'\\\\''" "${word%%\'*}"
@@ -133,3 +134,5 @@ exec_shell_of_script() {
   # shellcheck disable=SC2086 # the option may be empty
   exec env ${signal_option:-} -i PATH="$PATH" ${LANG:+LANG="$LANG"} setsid "$@" 4>&- 7>&- 8>&- 9>&-
 }
+
+. parts/stored-secrets.sh

@@ -2,11 +2,11 @@
 
 # A node records the checksum of each file. Earlier releases did not, but their stored migrate.sh has the text.
 is_file_edited() { # NODE FILE
-  local text
-  text=$(on_node "$1" node_print_unrecorded_file "$2" "$WORK_DIR/installed-files")
-  [[ -n $text && $(cat "$WORK_DIR/scripts/migrate.sh" 2>/dev/null) != *"_END_OF_FILE'"$'\n'"$text"$'\n'KP2PCM_END_OF_FILE* ]]
+  [[ -n $(on_node "$1" node_name_edited_file "$2" "${newest[directory]:-$WORK_DIR}") ]]
 }
 
-node_print_unrecorded_file() { # FILE LIST-OF-CHECKSUMS
-  if [[ -s $1 ]] && ! grep -qsxF "$(sha256sum "$1")" "$2"; then cat "$1"; fi
+# The file may have passwords, so its text does not leave the node.
+node_name_edited_file() { # FILE WORK-DIRECTORY
+  if [[ ! -s $1 ]] || grep -qsxF "$(sha256sum "$1")" "$2/installed-files"; then return 0; fi
+  if [[ $(cat "$2/scripts/migrate.sh" 2>/dev/null) != *"_END_OF_FILE'"$'\n'"$(<"$1")"$'\n'KP2PCM_END_OF_FILE* ]]; then echo "$1"; fi
 }

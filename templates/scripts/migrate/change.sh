@@ -76,13 +76,26 @@ preview_plan_update() {
   for node in ${cluster[missing]}; do say "  $node joins the cluster"; done
   if [[ -e $WORK_DIR/scripts/rollback.sh ]]; then
     { diff -U 0 <(extract_pcs_commands_from_script "$WORK_DIR/scripts/rollback.sh") <(extract_pcs_commands_from_script "$0") || true; } |
-      sed -n 's/^[-+] /&/p'
+      sed -n 's/^[-+] /&/p' | hide_arguments_of_removed_commands
   fi
   if is_cluster_created_by_migration; then dry_run=yes update_corosync_settings; fi
   dry_run=yes run_hook preview
   warn_if_agents_option_changed
   report_vip_changes
   exit_if_problems_found "The cluster has not been changed."
+}
+
+# The plans of kp2pcm 1 have the passwords of commands.
+hide_arguments_of_removed_commands() {
+  if has_stored_script_of_version_1 scripts; then node_hide_arguments_of_commands '^-'; else cat; fi
+}
+
+has_stored_script_of_version_1() { # DIRECTORY-IN-WORK_DIR
+  [[ -e $WORK_DIR/$1/migrate.sh ]] && ! grep -q needs_secrets_of_command "$WORK_DIR/$1/migrate.sh"
+}
+
+node_hide_arguments_of_commands() { # PATTERN-OF-THE-LINES
+  sed -E "/$1/s/(['\"](command|script|notify[a-z_]*)=[^ '\"]*) .*/\\1 .../"
 }
 
 read_installed_agent_profile() {

@@ -5,9 +5,17 @@ install_file() { # PATH MODE [NODE, by default every node] (the content comes fr
   # The added full stop keeps the command substitution from dropping trailing newlines.
   content=$(cat && echo .)
   for node in ${3:-"${nodes[@]}"}; do
-    log_description_and_run "install $1 on $node" on_node "$node" node_install_file "$1" "$2" "${content%.}" "$WORK_DIR"
+    log_description_and_run "install $1 on $node" on_node "$node" node_install_filled_file "$1" "$2" "${content%.}" "$WORK_DIR"
   done
 }
+
+node_install_filled_file() { # PATH MODE CONTENT DIRECTORY-OF-THE-LIST
+  local content
+  content=$(printf %s "$3" | node_fill_file "$1" && echo .) && node_install_file "$1" "$2" "${content%.}" "$4"
+}
+
+node_fill_file() { run_hook_or_default fill_file node_leave_file_unchanged "$1"; } # PATH
+node_leave_file_unchanged() { cat; }
 
 # Writes a file atomically, and so that it survives a power loss. It uses `install`, which gives the file the SELinux
 # context of its directory.

@@ -30,8 +30,15 @@ describe_edits() { # PATH MODE [NODE] (the new content comes from standard input
   content=$(cat)
   for node in ${3:-"${nodes[@]}"}; do
     if ! is_reachable "$node" || ! is_file_edited "$node" "$1"; then continue; fi
-    if difference=$(diff -U 1 <(on_node "$node" cat "$1") - <<<"$content"); then continue; fi
+    difference=$(on_node "$node" node_print_edits "$1" "$content")
+    if [[ -z $difference ]]; then continue; fi
     echo "$1 on $node has been edited. This script would remove the lines with -, and add those with +:"
-    sed -E '1,2d; s/(password[[:space:]]).*/\1(hidden)/; s/^/     /' <<<"$difference"
+    echo "$difference"
   done
+}
+
+# Commands, URLs and comments may have a password, so only their beginning leaves the node.
+node_print_edits() { # PATH NEW-CONTENT
+  { diff -U 1 "$1" <(node_fill_file "$1" <<<"$2" 2>/dev/null) || true; } |
+    sed -E '1,2d; s/(\$\w+ *=|[#!]|\b(\w*password|\w*script|notify\w*|\w*path|quorum_up|quorum_down)\s).+/\1(hidden)/; s/^/     /'
 }

@@ -41,6 +41,11 @@ script_copies=() handled_stops=()
 copy_script() { script_copies+=("$(quote_words "${@:2}")"); } # on NODE FILE [LINE OLD NEW]...
 accept_stops() { handled_stops+=("$2 $4"); }                  # on NODE in FILE
 
+# Records a command whose placeholders stand for secrets in a node's keepalived.conf. With `like`, the plan was made
+# without that file, in which the instance or sync group may have another name.
+commands_with_secrets=()
+needs_secrets_of_command() { commands_with_secrets+=("$(quote_words "${@:2}")"); } # on NODE at|like PLACE WORD...
+
 # Records a job or a unit setting whose warning kp2pcm.yaml accepts.
 accepted_controls=()
 accept_control_of_keepalived() { accepted_controls+=("$1"); } # FILE:LINE[=UNIT]

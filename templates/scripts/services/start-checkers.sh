@@ -63,7 +63,7 @@ preview_real_server_changes() {
     # shellcheck disable=SC2317 # install_plan_files calls it
     install_file() {
       if [[ $1 != */keepalived-checker.conf ]] || ! is_reachable "$3"; then return 0; fi
-      { diff <(on_node "$3" cat "$1" 2>/dev/null | list_real_servers) - <<<"$(list_real_servers)" || true; } |
+      { diff <(on_node "$3" node_list_real_servers "$1" 2>/dev/null) - <<<"$(node_list_real_servers -)" || true; } |
         sed -n "s/^< /  $3 loses: /p; s/^> /  $3 gets: /p"
     }
     install_plan_files
@@ -72,11 +72,11 @@ preview_real_server_changes() {
 }
 
 # Prints a line for each server and weight in a file of the checker. The other lines can have passwords.
-list_real_servers() {
+node_list_real_servers() { # FILE
   awk '{ sub(/ *[{].*/, ""); $1 = $1 }
     $1 == "virtual_server" { service = server = $0; print }
     $1 ~ /^(real|sorry)_server$/ { print server = service ", " $0 }
-    $1 == "weight" { print server ", " $0 }' | sort
+    $1 == "weight" { print server ", " $0 }' "$1" | sort
 }
 
 # A reload keeps the connections and the persistence of the real servers that stay. But a Keepalived that cannot load

@@ -1,7 +1,7 @@
 # Up to kp2pcm 0.5.0, the agent `track` ran the track scripts. Pacemaker restarts a check that gets the agent
 # `track-script`, and the first run after a start counts at once. One failed run, or one successful run of a failing
 # check, could then move the VIPs. So this part lets the new agent continue from the result of the old one.
-add_hook before_update hand_check_results_to_new_agent keep_results_of_secured_checks
+add_hook before_update hand_check_results_to_new_agent keep_results_of_restarted_checks
 add_hook preflight try_checks_that_could_not_fail
 
 # Up to 0.8.0, a check with `pgrep -f` found a process of its agent and always succeeded. If what it looks for is gone by
@@ -22,12 +22,15 @@ try_checks_that_could_not_fail() {
   done
 }
 
-# Up to 0.8.0, a check lacked the parameter script_security. Pacemaker restarts the check to add it.
-keep_results_of_secured_checks() {
-  local id
+# Up to 0.8.0, a check lacked the parameter script_security. Up to 1.0.0, its command had a password in place of the
+# placeholder. Pacemaker restarts the check for either change.
+keep_results_of_restarted_checks() {
+  local id change
   for id in "${planned_ids[@]}"; do
-    if [[ -z ${parameter_of["$id script_security"]:-} ]] || ! cibadmin --query --xpath \
-      "//primitive[@id='$id'][@type='track-script'][not(.//@name='script_security')]" &>/dev/null; then continue; fi
+    change=${parameter_of["$id script_security"]:+" or not(.//@name='script_security')"}
+    if [[ ${parameter_of["$id command"]:-} == *KP2PCM_SECRET_* ]]; then change+=" or not(.//@value[contains(.,'KP2PCM_SECRET_')])"; fi
+    if [[ -z $change ]] ||
+      ! cibadmin --query --xpath "//primitive[@id='$id'][@type='track-script'][${change# or }]" &>/dev/null; then continue; fi
     log_description_and_run "keep the result of $id during its restart" on_nodes "${nodes[*]}" \
       node_keep_check_result /run/resource-agents "$id"
   done

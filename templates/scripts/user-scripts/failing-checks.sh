@@ -34,15 +34,16 @@ report_failure_before_cutover() { # CHECK NODE
 }
 
 report_failing_check() { # CHECK NODE
-  local id
+  local id command='journalctl -t kp2pcm'
   id=$(find_check_resource "$1" "$2")
+  if [[ -n ${parameter_of["$id command"]:-} ]]; then command+="; cat /run/resource-agents/track-$id.state.failure"; fi
   if [[ -n ${plan["succeeds-on $1"]:-} ]]; then
     report_passed_check "$id is failing on $2, as kp2pcm.yaml allows"
   elif [[ -n ${failed_before["$1 $2"]:-} ]]; then
     say "note    $id is failing on $2, as it was before the cutover"
   elif [[ ${pacemaker["node $2"]:-} == online ]] && does_check_matter_on_node "$1" "$2"; then
     report_failed_check "$id is failing on $2, so that node cannot be relied on. Repair what it checks there. For its" \
-      "message, run there: journalctl -t kp2pcm"$'\n'"$(print_role_check_advice "$1" "$2")"
+      "message, run there: $command"$'\n'"$(print_role_check_advice "$1" "$2")"
   else
     say "note    $id is failing on $2"
   fi

@@ -62,8 +62,10 @@ try_check_script() { # RESOURCE NODE
   done
   words[0]=${words[0]//.kp2pcm/} # Only the prepare step makes the copy of a script.
   if [[ ${words[7]} == true ]] && is_check_script_refused "$2" "${words[@]}"; then return 1; fi
-  query_nodes "$2" node_run_check_script "${words[@]}"
+  run_hook_or_default try_check run_trial_of_check "$2" "${words[@]}"
 }
+
+run_trial_of_check() { query_nodes "$1" node_run_check_script "${@:2}"; } # NODE ARGUMENT...
 
 report_checks_that_ask_systemd() {
   local item id node name words

@@ -20,7 +20,7 @@ add_account() { # USER GROUP
 }
 
 add_stub() { # ACTION NUMBER-OF-APPENDED-ARGUMENTS PROGRAM ARGUMENT...
-  local file=$3 rules test='' at=1 word
+  local file=$3 rules test='' at=1 word before
   case $file in
     /*) ;;
     */*) return 0 ;; # Keepalived runs in /, and does not find a relative path.
@@ -32,7 +32,13 @@ add_stub() { # ACTION NUMBER-OF-APPENDED-ARGUMENTS PROGRAM ARGUMENT...
   rules=$base/rules/$(md5sum <<<"$file" | cut -c -16)
   if [[ ! -e $file || ! -e $rules ]]; then replace_program_with_stub "$file" "$rules"; fi
   for word in "${@:4}"; do
-    test+=" && \${$at} == ${word@Q}"
+    # The real call has a secret in place of each placeholder.
+    test+=" && \${$at} == "
+    while [[ $word =~ KP2PCM_SECRET_[0-9a-f]{8} ]]; do
+      before=${word%%"${BASH_REMATCH[0]}"*} word=${word#*"${BASH_REMATCH[0]}"}
+      test+="${before@Q}*"
+    done
+    test+=${word@Q}
     at=$((at + 1))
   done
   if (($2 == 4)); then test+=" && \${$at} == @(INSTANCE|GROUP)"; fi
