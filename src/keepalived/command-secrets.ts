@@ -13,6 +13,7 @@ import type { Span } from '../../grammar/source/diagnostic.ts';
 import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts';
 import { computeShortHash } from '../text/short-hash.ts';
 import { maskInCopies } from './masking/secrets-in-code.ts';
+import { isMessageCommand, isRedirection, type ScriptRun, unknownText } from './scripts/script-run.ts';
 import { commandContainsPassword, maskedSecret, maskPasswordsInArguments } from './secrets.ts';
 import { parseScriptLine } from './tracking/vrrp-script.ts';
 
@@ -49,21 +50,26 @@ interface CommandLine {
   readonly rest: readonly string[];
 }
 
-/** Replaces each secret of a command by a placeholder. The marker of a masked copy counts as a secret. */
+/**
+ * Replaces each secret of a command by a placeholder. The marker of a masked copy and the asterisks of the page count as
+ * secrets, so that they give the same plan as the exact file.
+ * @param passedOn Words that the user's scripts use as passwords.
+ */
 export function hideSecretsOfCommands(
   logical: LogicalText,
   release: Release,
+  passedOn: readonly string[] = [],
 ): { readonly logical: LogicalText; readonly hiddenCommands: readonly HiddenCommand[] } {
   const commands = listCommandLines(logical, release);
-  const known = listKnownSecrets(logical, commands);
+  const known = [...listKnownSecrets(logical, commands), ...passedOn];
   const replaced = new Map<TextWithPositions, TextWithPositions>();
   const hiddenCommands: HiddenCommand[] = [];
   for (const command of commands) {
     const { line, keyword, place, argv } = command;
     const [masked, rest] = [maskArguments(argv, known), maskWordsAfterCommand(command, known)];
     const words = nameSecrets(masked, place);
-    const isUnchanged = [...masked, ...rest].join('\0') === [...argv, ...command.rest].join('\0');
-    if (argv.length > 0 ? isUnchanged : !commandContainsPassword(line.text)) continue;
+    const isUnchanged = [...words, ...rest].join('\0') === [...argv, ...command.rest].join('\0');
+    if (argv.length > 0 ? isUnchanged : !hasSecretInBrokenLine(line.text)) continue;
     const at = getSourceSpan(line);
     if (listSecretPlaceholders(words.join(' ')).length > 0) hiddenCommands.push({ place, words, at });
     const text = ` ${formatArguments(keyword, words, rest, release)}`;
@@ -78,6 +84,11 @@ export function hideSecretsOfCommands(
   if (replaced.size === 0) return { logical, hiddenCommands };
   const lines = logical.lines.map((line) => replaced.get(line) ?? line);
   return { logical: { lines, text: lines.map(({ text }) => `${text}\n`).join('') }, hiddenCommands };
+}
+
+/** Keepalived ignores a command that it cannot split, but the line would still be copied for the health checker. */
+function hasSecretInBrokenLine(text: string): boolean {
+  return text.includes(maskInCopies) || commandContainsPassword(text.replace(/["'\\]/g, ''));
 }
 
 function listCommandLines({ lines }: LogicalText, release: Release): CommandLine[] {
@@ -114,12 +125,32 @@ function describeBlock(head: string): string {
 /** Lists the passwords that another command may repeat without an option that would reveal them. */
 function listKnownSecrets({ lines }: LogicalText, commands: readonly CommandLine[]): string[] {
   const vrrpPasswords = lines.flatMap(({ text }) => /^auth_pass\s+"?([^\s"]+)/.exec(text)?.[1] ?? []);
-  const recognised = commands.flatMap(({ argv }) =>
-    maskArguments(argv, []).flatMap((masked, index) => findMaskedParts(argv[index] ?? '', masked) ?? []),
-  );
+  const recognised = commands.flatMap(({ argv }) => listSecretsInArguments(argv));
   // A password such as `nginx`, `8080` or `k8s-vip` is an ordinary word elsewhere.
   return [...new Set([...vrrpPasswords, ...recognised])].filter(
     (secret) => secret.length >= 6 && !/^(?:[A-Z]?[a-z_]+|[A-Z_]+|[a-z\d]+(?:[.-][a-z\d]+)+)$/.test(secret),
+  );
+}
+
+function listSecretsInArguments(argv: readonly string[]): string[] {
+  return maskArguments(argv, []).flatMap((masked, index) => findMaskedParts(argv[index] ?? '', masked) ?? []);
+}
+
+/** Lists the passwords that a script gets as arguments, as in `mysql -p$1`. Its own text does not have them. */
+export function listSecretsPassedToScripts(
+  runs: readonly ScriptRun[],
+  scripts: readonly { readonly text: string }[],
+): string[] {
+  const secrets = runs
+    .flatMap(({ commands }) => commands)
+    .flatMap(({ words }) =>
+      isMessageCommand(words) || isRedirection(words) ? [] : listSecretsInArguments(words),
+    );
+  return [...new Set(secrets)].filter(
+    (secret) =>
+      secret.length >= 4 &&
+      ![unusedSecret, unknownText].some((mark) => secret.includes(mark)) &&
+      !scripts.some(({ text }) => text.includes(secret)),
   );
 }
 
@@ -138,9 +169,21 @@ export function findMaskedParts(text: string, masked: string): string[] | undefi
   return rest === '' ? parts : undefined;
 }
 
+/** This space ends a password for the patterns, and no configuration is likely to have it. */
+const separator = '\u2005';
+
+/** An operator must not become a part of the secret before it, or the analysis of scripts would miss the next command. */
+function separateShellOperators(word: string, index: number, argv: readonly string[]): string {
+  if (!/(?:^|\/)(?:ba|da|k|z)?sh -[a-z]*c$/.test(`${argv[index - 2]} ${argv[index - 1]}`) || !/\s/.test(word))
+    return word;
+  return word.replace(/'[^']*'|"(?:\\.|[^"\\])*"|\\.|([;|&)>]+)/gs, (text, operator) =>
+    operator ? separator + text : text,
+  );
+}
+
 function maskArguments(argv: readonly string[], known: readonly string[]): string[] {
-  return maskPasswordsInArguments(argv).map((masked, index) => {
-    const word = argv[index] ?? '';
+  return maskPasswordsInArguments(argv.map(separateShellOperators)).map((separated, index) => {
+    const [word, masked] = [argv[index] ?? '', separated.replaceAll(separator, '')];
     const repeated = index === 0 || /^\/\S*$/.test(word) ? [] : known;
     const result = [maskInCopies, ...repeated].reduce(
       (text, one) => text.replaceAll(one, maskedSecret),

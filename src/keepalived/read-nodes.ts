@@ -11,7 +11,7 @@ import {
 import type { FileContent, FileTree } from '../../grammar/source/file-tree.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
 import { correctCopyWithFacts } from './collected-files.ts';
-import { type HiddenCommand, hideSecretsOfCommands } from './command-secrets.ts';
+import { type HiddenCommand, hideSecretsOfCommands, listSecretsPassedToScripts } from './command-secrets.ts';
 import { detectTemplateOrPastedText } from './mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 import {
@@ -111,6 +111,7 @@ type NodeReading = PreprocessedNode &
 function readConfigurationOfOneNode(
   { node, facts, configId, knownRelease, errors }: NodeWithFacts,
   givenFiles: FileTree,
+  passedOn: readonly string[] = [],
 ): NodeReading {
   const release = knownRelease ?? defaultRelease;
   const { name, path, named, absoluteIncludes } = node;
@@ -119,7 +120,7 @@ function readConfigurationOfOneNode(
   const files = collected ? collected.files : givenFiles;
   const includable = collected ? { ...collected, files: confineToNodeDirectory(files, path) } : { files };
   const reading = preprocessNodeConfiguration({ path, configId, release, ...includable, ...includes });
-  const { logical, hiddenCommands } = hideSecretsOfCommands(reading.value.logical, release);
+  const { logical, hiddenCommands } = hideSecretsOfCommands(reading.value.logical, release, passedOn);
   const text = { ...reading.value, logical };
   // Store the messages about reading the files separately from the messages about parsing them. Callers check this list
   // for read errors, which mean that part of the configuration is missing.
@@ -153,6 +154,15 @@ function readConfigurationOfOneNode(
     hiddenCommands,
     ...analyseScripts(value, node, files, facts),
   };
+}
+
+/** Only a script may show that an argument of its command is a password. The node is then read a second time. */
+function readNodeWithoutSecrets(node: NodeWithFacts, files: FileTree): NodeReading {
+  const reading = readConfigurationOfOneNode(node, files);
+  const scripts = reading.listScriptFiles?.() ?? [];
+  const passedOn =
+    scripts.length > 0 ? listSecretsPassedToScripts(reading.listScriptRuns?.() ?? [], scripts) : [];
+  return passedOn.length > 0 ? readConfigurationOfOneNode(node, files, passedOn) : reading;
 }
 
 /** Adds to a configuration what its check and notify scripts do. */
@@ -201,7 +211,7 @@ function analyseScripts(
 /** Reads and parses the files of each node, and returns each node's configuration with the messages about it. */
 export function readNodeConfigurations({ nodes, files, options }: ReadInput) {
   const withFacts = readFactsOfNodes({ nodes, files, options });
-  const nodeResults = withFacts.map((node) => readConfigurationOfOneNode(node, files));
+  const nodeResults = withFacts.map((node) => readNodeWithoutSecrets(node, files));
   const sharedIncludeWarning = warnIfNodesIncludeSameFile(nodeResults);
   const readings = nodeResults.map((reading, index) =>
     index === 0 ? { ...reading, unread: [reading.unread, sharedIncludeWarning].flat() } : reading,

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
@@ -64,13 +64,23 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track-script', () => {
     expect(later[1] - first).toBeLessThan(5);
   });
 
-  it.skipIf(!requireRoot('setpriv'))('logs the last line of a check that begins to fail', () => {
-    sandbox.writeExecutable('bin/logger', `#!/bin/sh\necho "$4" >>${sandbox.record}\n`);
-    const command = sandbox.writeExecutable('check', '#!/bin/sh\necho one; echo two >/dev/stderr; exit 3\n');
-    sandbox.startResource('a', { command, user: 'nobody' });
-    sandbox.monitorAndWaitForCheck('a');
-    expect(sandbox.readRecordedLines()).toEqual([expect.stringMatching(/exited with status 3: two$/)]);
-  });
+  it.skipIf(!requireRoot('setpriv'))(
+    'keeps the last line of a failing check for root, and does not log it',
+    () => {
+      sandbox.writeExecutable('bin/logger', `#!/bin/sh\necho "$4" >>${sandbox.record}\n`);
+      const command = sandbox.writeExecutable(
+        'check',
+        '#!/bin/sh\necho one; echo two >/dev/stderr; exit 3\n',
+      );
+      sandbox.startResource('a', { command, user: 'nobody' });
+      sandbox.monitorAndWaitForCheck('a');
+      const file = join(sandbox.stateFolder, 'track-a.state.failure');
+      expect(sandbox.readRecordedLines()).toEqual([
+        `kp_a is 1: the script exited with status 3; the output of its last failure is in ${file}`,
+      ]);
+      expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual(['two\n', 0o600]);
+    },
+  );
 
   it('runs the check once for each monitor, without Python, and leaves no process behind', () => {
     sandbox.writeExecutable('bin/python3', `#!/bin/sh\necho python >>${sandbox.record}\nexit 1\n`);

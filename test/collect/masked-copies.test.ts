@@ -217,8 +217,3 @@ it('says that it cannot compare nodes that were masked separately', async () => 
   expect(messages).not.toContain('KP213');
   expect((await translate(mask(nodes))).messages).not.toContain('KP683');
 });
-
-it('writes no plan in which a resource has a masked secret', async () => {
-  const { plan, messages } = await translate(await collectPair({ notify: '/opt/up KP2PCM_MASKED' }));
-  expect([plan, messages]).toEqual([undefined, expect.stringContaining('KP684')]);
-});

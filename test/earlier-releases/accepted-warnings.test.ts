@@ -22,6 +22,8 @@ const released = [...text.matchAll(/^(\S+) (KP\d+) (.*)$/gm)].map(
 const corrected = [
   // A standby replaces the stop. The warning had three wordings.
   ...[1, 2, 3].map(() => ({ fixture: 'mistakes/scripts-on-keepalived', code: 'KP382' })),
+  // No generated file has the password of a command. The warning had two wordings.
+  ...[1, 2].map(() => ({ fixture: 'mistakes/scripts-on-keepalived', code: 'KP385' })),
   // Release 0.3.0 overestimated the time for each further VIP.
   { fixture: 'language/sequences', code: 'KP393' },
   { fixture: 'pairs/same-address', code: 'KP393' },

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { compareBundles } from '../../src/diff/compare-output-directories.ts';
 import { renderText } from '../../src/diff/render.ts';
-import { listWordingsOfWarning } from '../../src/earlier-releases/warning-lines/index.ts';
 import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
@@ -62,7 +61,7 @@ it.each([
     ]);
     expect(JSON.stringify([diagnostics, sources])).not.toContain('Geheim');
     const plan = planTrackScript(command);
-    expect(renderReportAndRunbook(plan).report.text).not.toContain('Geheim');
+    expect(JSON.stringify(plan) + renderReportAndRunbook(plan).report.text).not.toContain('Geheim');
     expect(renderDiff(withoutPassword, plan) + renderDiff(plan, withoutPassword)).not.toContain('Geheim');
   },
 );
@@ -75,18 +74,6 @@ it.each([
   expect(renderDiff(withoutPassword, planTrackScript(command))).toContain(`now checks ${shown} `);
 });
 
-it('the warning names the vrrp_script, and its earlier first line is still accepted', () => {
-  const { summary = '' } =
-    translateWithTrackScript('mysqladmin -pGeheim').diagnostics.find(({ code }) => code === 'KP385') ?? {};
-  expect(summary).toBe('the command of a vrrp_script contains a password');
-  expect(listWordingsOfWarning('KP385', summary)).toEqual(
-    expect.arrayContaining([
-      'the command of script contains a password',
-      'the command of script has a password',
-    ]),
-  );
-});
-
 it('a variable that holds the password of a command is hidden in its definition, and no other variable is', () => {
   const before = '$PW=Geheim\n$HOST=db1\nvrrp_script c {\nscript "mysqladmin -h $HOST -p$PW ping"\n}\n';
   const { sources } = translateNodes(renderVrrpPair({ lines: 'track_script {\nc\n}', before }));
@@ -95,7 +82,7 @@ it('a variable that holds the password of a command is hidden in its definition,
 
 it('diff hides a password that Keepalived takes for a group, because the command has no quotes', () => {
   const { plan } = planNodes(renderVrrpPair({ lines: 'notify_master /usr/bin/mysql -uroot -pGeheim' }));
-  expect(JSON.stringify(plan)).toContain('Geheim');
+  expect(JSON.stringify(plan)).not.toContain('Geheim');
   expect(renderDiff(withoutPassword, plan)).not.toContain('Geheim');
 });
 

@@ -20,8 +20,6 @@ export const mappingRewordings: readonly Rewording[] = [
     earlier: 'no node has {vip}: the kernel refuses it with ',
   },
   { code: 'KP366', now: ' VIPs of ', earlier: ' addresses of ' },
-  { code: 'KP385', now: ' contains a password', earlier: ' has a password' },
-  { code: 'KP385', now: 'the command of a vrrp_script ', earlier: 'the command of script ' },
   { code: 'KP391', now: ' the cloud address of ', earlier: ' the cloud’s address of ' },
   {
     code: 'KP461',

@@ -173,6 +173,12 @@ const parts: readonly ScriptPart[] = [
   { name: 'packages', for: 'steps', in: ['migrate.sh'] },
   { name: 'install-files', for: 'steps', in: ['migrate.sh'] },
   { name: 'find-secrets', for: 'checks', in: ['migrate.sh'], when: hasCommandsWithSecrets },
+  {
+    name: 'try-secrets',
+    for: 'checks',
+    in: ['migrate.sh'],
+    when: (plan) => hasCommandsWithSecrets(plan) && hasUserScripts(plan),
+  },
   { name: 'store-secrets', for: 'steps', in: ['migrate.sh'], when: hasCommandsWithSecrets },
   { name: 'earlier-secrets', for: 'updates', in: ['migrate.sh'], when: hasCommandsWithSecrets },
   { name: 'missing-secrets', for: 'checks', in: scriptsThatRunChecks, when: hasCommandsWithSecrets },

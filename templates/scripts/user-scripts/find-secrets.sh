@@ -1,7 +1,6 @@
 # This part finds the secrets of commands in each node's own keepalived.conf. No secret leaves its node, or is printed.
 # It mirrors command-secrets.ts in kp2pcm.
-add_hook preflight check_secrets_of_commands try_checks_with_secrets_of_update
-add_hook try_check run_trial_with_secrets
+add_hook preflight check_secrets_of_commands
 
 # These words run a function on a node, where the array secret_of then has the secret of each placeholder.
 with_secrets=()
@@ -21,42 +20,6 @@ node_report_secrets_not_found() {
   for place in "${places_not_found[@]}"; do
     echo "problem keepalived.conf lacks the command that the plan has for $place, so its password is unknown. Write" \
       "that line with its password into the file on this node, before any loop or definition of several lines."
-  done
-}
-
-run_trial_with_secrets() { query_nodes "$1" "${with_secrets[@]}" node_run_check_script_with_secrets "${@:2}"; } # NODE ARGUMENT...
-
-# Prints nothing if a secret is unknown, which check_secrets_of_commands has reported.
-node_run_check_script_with_secrets() { # COMMAND ARGUMENT-OF-node_run_check_script...
-  # shellcheck disable=SC2034 # the command may use NEWLINE
-  local words word filled name command='' NEWLINE=$'\n'
-  eval "words=($1)"
-  for word in "${words[@]}"; do
-    filled=
-    while [[ $word =~ KP2PCM_SECRET_[0-9a-f]{8} ]]; do
-      name=${BASH_REMATCH[0]}
-      if [[ -z ${secret_of[$name]+known} ]]; then return 0; fi
-      filled+=${word%%"$name"*}${secret_of[$name]} word=${word#*"$name"}
-    done
-    filled+=$word command+=" ${filled@Q}"
-  done
-  node_run_check_script "$command" "${@:2}"
-}
-
-# An update takes over the passwords that the files have now. With a wrong one, a check would move or stop VIPs.
-try_checks_with_secrets_of_update() {
-  local item id node report=problem
-  if [[ $changing == no || "${parameter_of[*]}" != *KP2PCM_SECRET_* ]]; then return 0; fi
-  if [[ ${option["accept-differences"]:-} == yes ]]; then report=warn; fi
-  read_cluster_status "$this_node"
-  for item in $(list_attributes_set_by_track_scripts); do
-    for node in "${reachable_nodes[@]}"; do
-      id=$(find_check_resource "$item" "$node")
-      if [[ ${parameter_of["$id command"]:-} != *KP2PCM_SECRET_* || ${pacemaker["attribute $node $item"]:-} != 0 ]]; then continue; fi
-      if ! try_check_script "$id" "$node" || [[ $node_output != "$node status "[1-9]* ]]; then continue; fi
-      "$report" "$node: $id succeeds in the cluster, but fails with the password in keepalived.conf. The update could" \
-        "move or stop VIPs. Correct the password in the file on that node, or add --accept-differences."
-    done
   done
 }
 
@@ -87,7 +50,7 @@ node_run_with_secrets() { # DIRECTORY UNIT RELEASE COUNT COMMAND-OF-THE-PLAN... 
 
 # Fills command_at with the first argument of each line that may be a command, by its place.
 node_read_commands_of_keepalived() {
-  local rest text brace head='' words place blocks=() piece='^(\\.|"(\\.|[^"\\])*"|[^"{}\\])*[{}]'
+  local rest text brace head='' words place blocks=() piece='^("[^"]*"|[^"{}])*[{}]'
   local word='^(\\.|"(\\.|[^"\\])*"|'"'(\\\\.|[^'\\\\])*'|[^\\\\\"'[:space:]])+"
   local -A count=()
   while IFS=$'\t' read -r _ rest; do

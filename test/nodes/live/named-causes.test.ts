@@ -130,11 +130,11 @@ describe.skipIf(!canRunClusterTests())('check.sh names the cause and a remedy th
     await nodes.waitUntilHealthy();
   });
 
-  it('for a failing check, whose message is in the journal', async () => {
+  it('for a failing check, whose message is in a file', async () => {
     await nodes.runOrFail('touch /run/bad', 'lb2');
     const lines = await expectCause('lb1', 'WARNING', /check-app is failing on lb2/);
     const journal = await nodes.runOrFail(/there: (.*)/.exec(lines[1] ?? '')?.[1] ?? 'false', 'lb2');
-    expect.soft(journal).toContain('the script exited with status 2: the backend refuses');
+    expect.soft(journal).toMatch(/the script exited with status 2; .*\nthe backend refuses/s);
     await nodes.runOrFail('rm /run/bad', 'lb2');
     await nodes.waitUntilHealthy();
   });
