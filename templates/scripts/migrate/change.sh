@@ -95,7 +95,7 @@ has_stored_script_of_version_1() { # DIRECTORY-IN-WORK_DIR
 }
 
 node_hide_arguments_of_commands() { # PATTERN-OF-THE-LINES
-  sed -E "/$1/s/(['\"](command|script|notify[a-z_]*)=[^ '\"]*) .*/\\1 .../"
+  sed -E "/$1/s/(['\"](command|script|notify[a-z_]*)=[^ '\"]*) .*/\\1 .../; /$1/s/_user=-.*/_user=.../"
 }
 
 read_installed_agent_profile() {
