@@ -24,7 +24,8 @@ export function listCommandsWithSecrets(
 ): Pick<PlanBody, 'commandsWithSecrets'> {
   if (hasNoSecrets(readings)) return {};
   const isUsed = createSearch([plan.resources, plan.files]);
-  const holders = new Set(plan.instances.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
+  const members = [...plan.instances.flatMap(({ nodes }) => nodes), ...(plan.balancers ?? [])];
+  const holders = new Set(members.map(({ node }) => node));
   const commandsWithSecrets = plan.nodes.flatMap(({ name: node }) => {
     const own = readings.filter(({ name }) => name === node);
     const sources = own.length > 0 || !holders.has(node) ? own : readings;
