@@ -1,4 +1,3 @@
-import { hideSecretsOfStoredPlans } from '../earlier-releases/stored-secrets.ts';
 import { listLossesOfAvailability } from '../emit/report/gain-and-cost/costs.ts';
 import { chooseFirstStep, judgePlan } from '../emit/report/gain-and-cost/verdict.ts';
 import { listOpenTasks } from '../emit/report/open-tasks.ts';
@@ -19,6 +18,7 @@ import {
   isSameKp2pcmBuild,
   type WrittenFiles,
 } from './script-changes.ts';
+import { hideSecretsOfStoredPlans } from './stored-secrets.ts';
 import { describeNewInexactTranslations, summarizeChanges } from './summary.ts';
 import { describeChangedFaults, describeVerdictChanges, needsDecision } from './verdict-changes.ts';
 

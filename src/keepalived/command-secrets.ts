@@ -58,10 +58,13 @@ interface CommandLine {
 export function hideSecretsOfCommands(
   logical: LogicalText,
   release: Release,
-  passedOn: readonly string[] = [],
+  passedOn: readonly string[],
+  harmlessWords: readonly string[] = [],
 ): { readonly logical: LogicalText; readonly hiddenCommands: readonly HiddenCommand[] } {
   const commands = listCommandLines(logical, release);
-  const known = [...listKnownSecrets(logical, commands), ...passedOn];
+  const known = [...listKnownSecrets(logical, commands), ...passedOn].filter(
+    (word) => !harmlessWords.includes(word),
+  );
   const replaced = new Map<TextWithPositions, TextWithPositions>();
   const hiddenCommands: HiddenCommand[] = [];
   for (const command of commands) {

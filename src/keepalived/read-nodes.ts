@@ -120,7 +120,12 @@ function readConfigurationOfOneNode(
   const files = collected ? collected.files : givenFiles;
   const includable = collected ? { ...collected, files: confineToNodeDirectory(files, path) } : { files };
   const reading = preprocessNodeConfiguration({ path, configId, release, ...includable, ...includes });
-  const { logical, hiddenCommands } = hideSecretsOfCommands(reading.value.logical, release, passedOn);
+  const { logical, hiddenCommands } = hideSecretsOfCommands(
+    reading.value.logical,
+    release,
+    passedOn,
+    facts?.harmlessWords,
+  );
   const text = { ...reading.value, logical };
   // Store the messages about reading the files separately from the messages about parsing them. Callers check this list
   // for read errors, which mean that part of the configuration is missing.

@@ -9,3 +9,8 @@ export interface CommandWithSecrets {
   readonly words: readonly string[];
   readonly from: { readonly file: string; readonly line: number; readonly column: number };
 }
+
+export interface SecretsOfCommands {
+  /** The commands whose secrets migrate.sh takes from keepalived.conf on the nodes. Absent if there are none. */
+  readonly commandsWithSecrets?: readonly CommandWithSecrets[];
+}

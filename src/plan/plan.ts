@@ -1,7 +1,7 @@
 import type { Span, WarningEffect } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import type { Advice, ServiceCheck } from './advice.ts';
-import type { CommandWithSecrets } from './command-with-secrets.ts';
+import type { SecretsOfCommands } from './command-with-secrets.ts';
 import type { ScriptCopy } from './script-copy.ts';
 import type { KeepalivedStops } from './standby-scripts.ts';
 
@@ -602,7 +602,7 @@ export const agentProfiles = ['standard', 'fast'] as const;
 export type AgentProfile = (typeof agentProfiles)[number];
 
 /** The complete description of a migration. All output files are generated from it. */
-export interface Plan {
+export interface Plan extends SecretsOfCommands {
   readonly format: typeof planFormat;
   /**
    * Twelve hexadecimal digits that identify the plan in all of its scripts. They are a hash of the nodes, resources,
@@ -653,8 +653,6 @@ export interface Plan {
   /** The checks that fail on some nodes by design. Absent if kp2pcm.yaml declares none. */
   readonly roleChecks?: readonly RoleCheck[];
   readonly secrets: readonly PlanSecret[];
-  /** The commands whose secrets migrate.sh takes from keepalived.conf on the nodes. Absent if there are none. */
-  readonly commandsWithSecrets?: readonly CommandWithSecrets[];
   /** The user's scripts that must exist on the nodes. The field is absent if there are none. */
   readonly scripts?: readonly NeededScript[];
   /**
