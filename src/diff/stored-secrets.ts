@@ -1,9 +1,9 @@
 // Up to 1.0.0, a plan and its scripts had the secrets of commands. A comparison with such a plan must not show them.
 
+import { splitCommandOfPlan } from '../emit/commands/words.ts';
 import { findMaskedParts, listSecretPlaceholders } from '../keepalived/command-secrets.ts';
 import { maskedSecret, maskPasswordsInArguments } from '../keepalived/secrets.ts';
 import { parseScriptLine } from '../keepalived/tracking/vrrp-script.ts';
-import { readShellWord, shellWord } from '../mapping/script-arguments.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 
@@ -24,7 +24,6 @@ export function hideSecretsOfStoredPlans<Value>(value: Value, plans: readonly Pl
 
 /** Lists the words of each command in the parameters of kp2pcm's agents, and of each line in the other files. */
 function listCommands(plan: Plan): (readonly string[])[] {
-  const split = (text: string): string[] => (text.match(shellWord) ?? []).map(readShellWord);
   const parameters = getResourceLookupTables(plan)
     .primitives.filter(({ agent }) => /^ocf:kp2pcm:(?:track|track-script|notify|fifo)$/.test(agent))
     .flatMap((primitive) => [primitive, ...(primitive.attributesOnNodes ?? [])])
@@ -37,7 +36,7 @@ function listCommands(plan: Plan): (readonly string[])[] {
     .filter(({ path }) => /checker\.conf$|ldirectord|\/kp2pcm\.conf$/.test(path))
     .flatMap(({ content }) => content.split('\n'));
   return [
-    ...[...parameters, ...lines].map(split),
+    ...[...parameters, ...lines].map(splitCommandOfPlan),
     ...lines.map((line) => parseScriptLine(line, plan.release ?? '2.2.7').argv),
   ];
 }

@@ -11,7 +11,12 @@ import {
 import type { FileContent, FileTree } from '../../grammar/source/file-tree.ts';
 import { defaultRelease, type Release } from '../../grammar/source/release.ts';
 import { correctCopyWithFacts } from './collected-files.ts';
-import { type HiddenCommand, hideSecretsOfCommands, listSecretsPassedToScripts } from './command-secrets.ts';
+import {
+  type HiddenCommand,
+  hideSecretsOfCommands,
+  listSecretsPassedToScripts,
+  secretPlaceholders,
+} from './command-secrets.ts';
 import { detectTemplateOrPastedText } from './mistakes/foreign-text.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 import {
@@ -107,11 +112,12 @@ type NodeReading = PreprocessedNode &
 /**
  * Reads and parses the Keepalived configuration of one node. The result has no `configuration` field if no file could
  * be read, or if the text is not a real keepalived.conf but, for example, an Ansible template.
+ * @param passedOn The arguments that the scripts use as passwords. If it is absent, the commands keep their secrets.
  */
 function readConfigurationOfOneNode(
   { node, facts, configId, knownRelease, errors }: NodeWithFacts,
   givenFiles: FileTree,
-  passedOn: readonly string[] = [],
+  passedOn?: readonly string[],
 ): NodeReading {
   const release = knownRelease ?? defaultRelease;
   const { name, path, named, absoluteIncludes } = node;
@@ -120,12 +126,9 @@ function readConfigurationOfOneNode(
   const files = collected ? collected.files : givenFiles;
   const includable = collected ? { ...collected, files: confineToNodeDirectory(files, path) } : { files };
   const reading = preprocessNodeConfiguration({ path, configId, release, ...includable, ...includes });
-  const { logical, hiddenCommands } = hideSecretsOfCommands(
-    reading.value.logical,
-    release,
-    passedOn,
-    facts?.harmlessWords,
-  );
+  const { logical, hiddenCommands } = passedOn
+    ? hideSecretsOfCommands(reading.value.logical, release, passedOn, facts?.harmlessWords)
+    : { logical: reading.value.logical, hiddenCommands: [] };
   const text = { ...reading.value, logical };
   // Store the messages about reading the files separately from the messages about parsing them. Callers check this list
   // for read errors, which mean that part of the configuration is missing.
@@ -161,13 +164,21 @@ function readConfigurationOfOneNode(
   };
 }
 
-/** Only a script may show that an argument of its command is a password. The node is then read a second time. */
+/**
+ * Only a script may show that an argument of its command is a password. The node is then read a second time.
+ * `listScriptRuns` keeps the secrets, because the masking of files must know them.
+ */
 function readNodeWithoutSecrets(node: NodeWithFacts, files: FileTree): NodeReading {
-  const reading = readConfigurationOfOneNode(node, files);
-  const scripts = reading.listScriptFiles?.() ?? [];
+  const first = readConfigurationOfOneNode(node, files, []);
+  const scripts = first.listScriptFiles?.() ?? [];
   const passedOn =
-    scripts.length > 0 ? listSecretsPassedToScripts(reading.listScriptRuns?.() ?? [], scripts) : [];
-  return passedOn.length > 0 ? readConfigurationOfOneNode(node, files, passedOn) : reading;
+    scripts.length > 0 ? listSecretsPassedToScripts(first.listScriptRuns?.() ?? [], scripts) : [];
+  const reading = passedOn.length > 0 ? readConfigurationOfOneNode(node, files, passedOn) : first;
+  if (!reading.text.logical.text.match(secretPlaceholders)) return reading;
+  return {
+    ...reading,
+    listScriptRuns: () => readConfigurationOfOneNode(node, files).listScriptRuns?.() ?? [],
+  };
 }
 
 /** Adds to a configuration what its check and notify scripts do. */

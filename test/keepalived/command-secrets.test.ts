@@ -3,6 +3,7 @@ import { readCompanion } from '../../src/companion/companion.ts';
 import { compareBundles } from '../../src/diff/compare-output-directories.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { emitTarget } from '../../src/emit/targets/target.ts';
+import { createMasker } from '../../src/keepalived/masking/mask-files.ts';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { describeNodes, translate } from '../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../src/plan/plan.ts';
@@ -178,3 +179,15 @@ function insertSecret({ commandsWithSecrets: _, ...plan }: Plan, secret: string)
       : value,
   );
 }
+
+it('the masking of files still finds a secret that only the expanded command shows', () => {
+  const texts = new Map([
+    ['lb1.conf', `$CLIENT=/usr/bin/redis-cli\n${pairWithCheck('$CLIENT -a quince ping').lb1}`],
+  ]);
+  const files = createMemoryTree(Object.fromEntries(texts));
+  const { secrets } = createMasker(
+    { nodes: [{ name: 'lb1', path: 'lb1.conf', named: true }], files, options: {} },
+    texts,
+  );
+  expect(secrets.map(({ word }) => word)).toEqual(['quince']);
+});

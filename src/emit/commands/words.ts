@@ -1,3 +1,4 @@
+import { readShellWord, shellWord } from '../../mapping/script-arguments.ts';
 import type { Command, PlanNode } from '../../plan/plan.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { formatFileNamesAndLineNumbers } from '../report/outcomes.ts';
@@ -121,3 +122,7 @@ export function formatNameValueArguments(values: Values): string[] {
 export function formatOptionalClause(keyword: string, values: Values): string[] {
   return hasNameValuePairs(values) ? [keyword, ...formatNameValueArguments(values)] : [];
 }
+
+/** Returns the words of a command that is the parameter of an agent. */
+export const splitCommandOfPlan = (command: string): string[] =>
+  (command.match(shellWord) ?? []).map(readShellWord);
