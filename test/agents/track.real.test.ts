@@ -76,7 +76,7 @@ describe.skipIf(!requireTool('flock'))('ocf:kp2pcm:track-script', () => {
       sandbox.monitorAndWaitForCheck('a');
       const file = join(sandbox.stateFolder, 'track-a.state.failure');
       expect(sandbox.readRecordedLines()).toEqual([
-        `kp_a is 1: the script exited with status 3; the output of its last failure is in ${file}`,
+        `track-script(a): kp_a is 1: the script exited with status 3; the output of its last failure is in ${file}`,
       ]);
       expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual(['two\n', 0o600]);
     },

@@ -66,16 +66,18 @@ it('the page of an output directory has its files, with what only its plan remem
   expect((await openPage('out')).stderr).toContain('KP670');
 });
 
-it('a password in a command is not in the page, which knows that its scripts differ', async () => {
+it('a password in a command is not in the page, whose scripts are the same without it', async () => {
   writePair('notify_master "/opt/promote --password Hunter-2"');
   await kp2pcm(['-o', 'out', 'lb1', 'lb2']);
   const { html, data } = await openPage('out');
   expect(html).not.toContain('Hunter-2');
   expect(data.original).toMatchObject({
-    isChangedByMasks: true,
+    isChangedByMasks: false,
     verdict: judgePlan(await readPlan('lb1', 'lb2')),
   });
-  expect(applyOriginalResult(translateFiles([...data.files], data.options), data).verdict).toBeUndefined();
+  expect(translateFiles([...data.files], data.options).subject?.plan?.commands).toEqual(
+    (await readPlan('lb1', 'lb2')).commands,
+  );
 });
 
 it('an argument that may be a secret is not in the page, and a harmless one is', async () => {

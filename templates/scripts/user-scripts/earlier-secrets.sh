@@ -16,14 +16,13 @@ compare_secrets_with_earlier_plan() {
 
 # Only letters and digits are compared, because the script has quoted the other characters.
 node_list_unknown_secrets() { # SCRIPT
-  local script place name part
-  script=$(cat "$1" 2>/dev/null) || return 0
+  local page place name pattern gap=$'[^\n]*'
+  page=$(sed '/^# Below this line/q' "$1" 2>/dev/null) || return 0
   for place in "${!names_of[@]}"; do
     for name in ${names_of[$place]}; do
       if [[ $name == *.line || -z ${secret_of[$name]:-} ]]; then continue; fi
-      for part in ${secret_of[$name]//[^A-Za-z0-9]/ }; do
-        if [[ $script != *"$part"* ]]; then echo "$place" && continue 3; fi
-      done
+      pattern=${secret_of[$name]//[^A-Za-z0-9]/$gap}
+      if [[ ! $page =~ $pattern ]]; then echo "$place" && break; fi
     done
   done
 }

@@ -113,6 +113,20 @@ describe.skipIf(!requireRoot('namespaces') || !requireTool('keepalived'))('the s
     expect(runOnNode(plan, code, { node: plan.nodes[1]?.name ?? '' })).toBe('Medlar\n');
   });
 
+  it('is compared with the plan of kp2pcm 1.0.0, and not with its fixed code', () => {
+    const earlier =
+      "'command=/run/record --password '\\''Quince &1'\\'' end'\n# Below this line\nQuince Medlar\n";
+    const compare = (secret: string) =>
+      `${writeCheck(plainLine.replace('Quince', `'${secret}'`))}; compare_secrets_with_earlier_plan; echo ---`;
+    const code = `mkdir scripts; printf %s ${quoteText(earlier)} >scripts/migrate.sh; changing=yes newest[directory]=$PWD
+      ${compare('Quince &1')}; ${compare('Quince Medlar')}`;
+    expect(splitOutput(runOnNode(planCheck(plainLine), code))).toEqual([
+      '',
+      expect.stringContaining("a password for 'vrrp_script c > script' that the cluster does not use"),
+      '',
+    ]);
+  });
+
   describe('of a load balancer', () => {
     const masked = (priority: number) => renderEveryKindOfCommand('KP2PCM_MASKED', priority);
     const { plan } = planNodes({ lb1: masked(150), lb2: masked(100) });

@@ -111,7 +111,7 @@ describe.skipIf(!canRunClusterTests())('a pair with passwords in its commands', 
     const output = await runWithoutLoss('/root/new', 'migrate.sh');
     expect.soft(output).not.toContain(passwordStart);
     for (const node of nodes) expect.soft(await cluster.run(node, 'cat /run/notified'), output).toBe('');
-    await cluster.runOnAll('rm /root/new-whole-journal');
+    await cluster.runOnAll('rm -f /root/new-whole-journal');
     await expectNoPasswordIn('');
     await failOverAndBack();
   });
