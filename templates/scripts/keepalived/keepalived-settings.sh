@@ -86,5 +86,5 @@ node_expand_keepalived_file() { # CONFIG-ID DEPTH FILE
     elif [[ -n $text ]]; then
       printf '%s\t%s\n' "$3:$number" "$text"
     fi
-  done < <(LC_ALL=C sed -E 's/\r+$//; s/^(("[^"]*"|[^"#!])*)[#!].*/\1/' "$3")
+  done < <(LC_ALL=C sed -E 's/\r+$//; s/^((\\.|"(\\.|[^"\\])*"|[^"#!\\])*)[#!].*/\1/' "$3")
 }

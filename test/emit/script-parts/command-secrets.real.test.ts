@@ -52,6 +52,7 @@ describe.skipIf(!requireRoot('namespaces') || !requireTool('keepalived'))('the s
     String.raw`a\\\\b\\'c\\042d`,
     String.raw`'ü#!{\\t}\\x41\\101\\cA\\n'`,
     "*'?'[a]",
+    String.raw`'a\"b#c'`,
   ];
 
   it.each(['2.2.7', '2.3.3'] as const)(
@@ -68,7 +69,7 @@ describe.skipIf(!requireRoot('namespaces') || !requireTool('keepalived'))('the s
       const expected = written.map((line) =>
         `${parseScriptLine(line, release).argv.slice(2).join('\0')}\0`.repeat(2),
       );
-      expect(expected.join('').match(/\0end\0/g)).toHaveLength(8);
+      expect(expected.join('').match(/\0end\0/g)).toHaveLength(10);
       expect(output).toBe(expected.join(''));
     },
   );

@@ -2,9 +2,9 @@
 import { commandPassword, vrrpPassword } from './forms.ts';
 import type { Pair } from './pair.ts';
 
-/** /root has the generated scripts. The backup has keepalived.conf itself, and only root can read it. */
+/** /root has the generated scripts. Only root can read the backup of keepalived.conf, and the stored secrets. */
 const search = `find_passwords() { grep -e ${commandPassword} -e ${vrrpPassword} "$@"; }
-find_passwords -rlsI --exclude-dir=backup /root /tmp /var/log /var/lib/{kp2pcm,pacemaker,pcsd} /usr/lib/ocf/resource.d/kp2pcm
+find_passwords -rlsI --exclude-dir={backup,secrets} /root /tmp /var/log /var/lib/{kp2pcm,pacemaker,pcsd} /usr/lib/ocf/resource.d/kp2pcm
 cibadmin --query 2>/dev/null | find_passwords -l --label='the CIB'
 journalctl --output=export | find_passwords -al --label='the journal'
 bzcat /var/lib/pacemaker/pengine/*.bz2 2>/dev/null | find_passwords -l --label='the inputs of the scheduler'`;
