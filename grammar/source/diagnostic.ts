@@ -89,6 +89,7 @@ export interface Note {
 /**
  * What the migration does in the case of one warning, if its code covers several cases. The verdict depends on it.
  * - A script stops Keepalived (KP382): `failover-is-lost`, `only-weight-counts` or `vips-fail-back`.
+ * - Only some nodes have nopreempt (KP304): `failover-is-lost` if a weight moves the VIPs today.
  * - A check fails on the standby nodes (KP358): `problem-remains` if that is certain, or else `problem-may-end`.
  */
 export type WarningEffect =

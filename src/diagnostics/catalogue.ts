@@ -21,7 +21,7 @@ import { storageFindings } from '../mapping/script-services/outcomes/storage-fin
 import { obstacleFindings } from '../obstacles/findings.ts';
 import { rehearsalFindings } from '../rehearsal/findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
-import { riskFindings } from './risk-findings.ts';
+import { nodeRiskFindings, riskFindings } from './risk-findings.ts';
 import { unusedInputFindings } from './unused-input-findings.ts';
 
 /**
@@ -140,6 +140,7 @@ const stages = [
   rehearsalFindings,
   commandLineFindings,
   riskFindings,
+  nodeRiskFindings,
   unusedInputFindings,
   retiredFindings,
 ];

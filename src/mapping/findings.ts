@@ -24,6 +24,7 @@ export const pacemakerFindings = defineMessageTypes({
     Keepalived moves the VIPs unless that other node has nopreempt. Pacemaker moves them unless the preferred node
     has nopreempt. You also get this warning if only some instances of a sync group have nopreempt.
     Keepalived then leaves the whole sync group where it is, but Pacemaker may move it back to the preferred node.
+    If a weight would no longer cause a failover, migrate.sh stops. Remove that weight, or nopreempt.
     Run kp2pcm verify to see the differences for your configuration.`,
   nopreemptAfterStart: `KP314 warning: nopreempt does not apply when Keepalived starts
     Up to Keepalived 1.4, a node with state MASTER takes the VIPs when Keepalived starts on it,

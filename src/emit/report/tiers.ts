@@ -136,7 +136,7 @@ export const tiers: readonly Tier[] = [
       ['routes that need the agent `ip-route`', needsOwnAgent('ip-route')],
       ['VIPs that need the agent `vip`', needsOwnAgent('vip')],
       // With either of these, Corosync can still reach a node that is cut off from the network of a VIP. If the node
-      // keeps its carrier, nothing moves that VIP. Keepalived would fail over, and preflight does not warn.
+      // keeps its carrier, nothing moves that VIP. Keepalived would fail over (KP770).
       ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
       [
         'VRRP on a network without a Corosync link',

@@ -1,5 +1,9 @@
 import { compareText, type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
-import { listInstanceConfigsOfAllNodes, type MemberOf } from '../../cluster/failover-cluster.ts';
+import {
+  listInstanceConfigsOfAllNodes,
+  listInstanceConfigsWithNodeNames,
+  type MemberOf,
+} from '../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { nameSettingsAgainstFailback } from '../../keepalived/instances/failback-advice.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
@@ -97,7 +101,8 @@ function computeStickiness(group: MovingGroup): number {
  * Builds the warning for a group in which only some nodes or instances have nopreempt. Failback then changes with the
  * migration, because Pacemaker has one resource-stickiness for the whole resource group on all nodes.
  */
-function warnThatPreemptionSettingsDiffer({ source }: MovingGroup, isFailbackDisabled: boolean) {
+function warnThatPreemptionSettingsDiffer(group: MovingGroup, isFailbackDisabled: boolean) {
+  const { source } = group;
   const listInstanceNames = (preempts: boolean) =>
     source.instances
       .filter(({ members }) => members.every(({ configured }) => configured.preempts.value === preempts))
@@ -114,6 +119,25 @@ function warnThatPreemptionSettingsDiffer({ source }: MovingGroup, isFailbackDis
         )
       : describeNopreemptMismatchBetweenNodes(source.name, instances, isFailbackDisabled);
   const at = instances.find(({ preempts }) => !preempts.value)?.preempts.from?.directive.span;
+  const takeover = isFailbackDisabled ? findTakeoverByWeight(group) : undefined;
+  if (takeover) {
+    const help =
+      'remove the weights, so that a failed check always moves the VIPs, or remove nopreempt on all nodes';
+    const detail =
+      `If a check fails on ${takeover.from}, its weight lets ${takeover.to} take over today. In Pacemaker, nopreempt of ` +
+      'the preferred node applies to all nodes, so the VIPs stay where the check fails.';
+    return {
+      example: detail,
+      wayOut: `To keep that failover, ${help}, and translate again.`,
+      diagnostic: report(pacemakerFindings.nopreemptOnSomeNodes, {
+        at,
+        ...details,
+        detail,
+        help,
+        effect: 'failover-is-lost',
+      }),
+    };
+  }
   return {
     example,
     wayOut:
@@ -121,6 +145,24 @@ function warnThatPreemptionSettingsDiffer({ source }: MovingGroup, isFailbackDis
       `In that case, use nopreempt ${where}, or nowhere, and translate again.`,
     diagnostic: report(pacemakerFindings.nopreemptOnSomeNodes, { at, ...details }),
   };
+}
+
+/** Finds a node without nopreempt that takes the VIPs from a better node only when weights lower its priority. */
+function findTakeoverByWeight({ source }: MovingGroup): { from: string; to: string } | undefined {
+  const { effects } = getEffectiveTrackEntries(source);
+  const nodes = [...groupByKey(listInstanceConfigsWithNodeNames(source), ({ node }) => node)].map(
+    ([node, members]) => {
+      const { lowest, highest } = computeWeightRange(effects, node);
+      const priority = members[0].configured.priority.value;
+      const preempts = members.every(({ configured }) => configured.preempts.value);
+      return { node, preempts, best: priority + highest, worst: priority + lowest };
+    },
+  );
+  return nodes.flatMap((to) =>
+    nodes
+      .filter((from) => from !== to && to.preempts && from.worst < to.best && to.best <= from.best)
+      .map((from) => ({ from: from.node, to: to.node })),
+  )[0];
 }
 
 /**

@@ -83,6 +83,20 @@ describe('preflight, for a plan made from one keepalived.conf,', () => {
     expect(compareWithPeer(given, peer)).toEqual([]);
   });
 
+  it.each([
+    ['vrrp_script chk {\nscript /bin/true\nweight -60\n}\n', 'track_script {\nchk\n}', true],
+    ['vrrp_script chk {\nscript /bin/true\n}\n', 'track_script {\nchk weight 60\n}', true],
+    ['track_file load {\nfile /run/load\n}\n', 'track_file {\nload\n}', true],
+    ['vrrp_script chk {\nscript /bin/true\nweight -60\n}\n', 'track_script {\nchk weight 0\n}', false],
+    ['vrrp_script chk {\nscript /bin/true\n}\n', 'track_script {\nchk\n}', false],
+  ])('reports a peer without nopreempt only if there is a weight: %j %j', (before, tracked, isReported) => {
+    const given = { priority: 150, before, lines: [tracked, 'nopreempt'] };
+    expect(compareWithPeer(given, { ...given, priority: 100 })).toEqual([]);
+    expect(compareWithPeer(given, { before, lines: tracked })).toEqual(
+      isReported ? [expect.stringMatching(/^the plan assumes: vrrp_instance VI_1 > nopreempt\./)] : [],
+    );
+  });
+
   it('reports a peer with another notify script, and does not print the arguments of the script', () => {
     expect(
       compareWithPeer(

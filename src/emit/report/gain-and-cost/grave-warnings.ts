@@ -119,8 +119,27 @@ export const graveWarnings: readonly GraveWarning[] = [
     text: 'A weight that causes a failover today moves neither the primary nor its VIPs.',
   },
   {
+    code: 'KP304',
+    effect: 'failover-is-lost',
+    kind: 'failover-lost',
+    isNew: true,
+    text: 'A weight moves the VIPs today, because the other node has no nopreempt. With Pacemaker, they stay on a node whose check fails.',
+  },
+  {
+    code: 'KP037',
+    kind: 'setting-lost',
+    isNew: true,
+    text: 'The plan has an empty value in place of a variable from the environment of Keepalived.',
+  },
+  {
+    code: 'KP470',
+    kind: 'vips-down',
+    isNew: true,
+    text: 'Unrelated hosts become one cluster with one quorum, so a failure of some can stop the VIPs of the others.',
+  },
+  {
     code: 'KP210',
-    kind: 'failover-maybe-lost',
+    kind: 'failover-lost',
     isNew: true,
     text: 'A unicast peer is not among the nodes. The cluster cannot fail over to it, and its Keepalived would claim the VIPs after the cutover.',
   },
@@ -157,7 +176,7 @@ export const graveWarnings: readonly GraveWarning[] = [
   },
   {
     code: 'KP310',
-    kind: 'failover-maybe-lost',
+    kind: 'failover-lost',
     isNew: true,
     text: 'The cluster does not run some notify scripts, so their part of a failover is missing.',
   },

@@ -10,6 +10,7 @@ interface KindOfRisk {
     | 'control'
     | 'migration'
     | 'service'
+    | 'settings'
     | 'files';
   /** A `certain` harm gives "do not migrate yet" if the migration causes it. */
   readonly harm: 'certain' | 'possible';
@@ -29,6 +30,7 @@ export const riskKinds = {
   'data-at-risk': { stake: 'data', harm: 'certain', phrase: 'data is at risk' },
   'vips-down': { stake: 'vips', harm: 'certain', phrase: 'the VIPs can go down' },
   'split-brain': { stake: 'one-owner', harm: 'certain', phrase: 'a lost link can cause a split brain' },
+  'setting-lost': { stake: 'settings', harm: 'certain', phrase: 'a setting is lost' },
   'failover-broken-today': {
     stake: 'existing-failover',
     harm: 'certain',

@@ -1,7 +1,7 @@
 import type { Finding } from '../../../../grammar/source/diagnostic.ts';
 import { riskFindings } from '../../../diagnostics/risk-findings.ts';
 import { getResourceLookupTables } from '../../../plan/contents.ts';
-import type { Plan, PlanStorage, PlanWarning } from '../../../plan/plan.ts';
+import { formatFileAndLine, type Plan, type PlanStorage, type PlanWarning } from '../../../plan/plan.ts';
 import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
 import { hasUnmanagedNfsServer, listExportsWithoutDisk } from '../../../plan/unmanaged-nfs-server.ts';
 import { findWarnings } from '../../../plan/warnings.ts';
@@ -9,6 +9,7 @@ import { escapeToSingleLine } from '../../../shell/quote-text.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { createPlaceFormatter } from '../places.ts';
 import { describeDataScripts, groupDataScriptsByTarget } from '../scripts.ts';
+import { canVipStayOnCutOffNode } from './cut-off-node.ts';
 import { graveWarnings } from './grave-warnings.ts';
 import { type RiskKind, riskKinds } from './risk-kinds.ts';
 import {
@@ -46,7 +47,8 @@ export interface Risk {
 export function listRisks(plan: Plan): Risk[] {
   const risks = [
     ...listRisksFromWarnings(plan),
-    ...listRisksOfMissingLinks(plan),
+    ...listRisksOfLinks(plan),
+    ...listRisksOfUntranslatedVips(plan),
     ...listRisksOfDataScripts(plan),
     ...listRisksOfUnfencedResources(plan),
     ...listRisksOfExports(plan),
@@ -64,21 +66,47 @@ export function listRisks(plan: Plan): Risk[] {
     .sort((one, other) => order.indexOf(one.kind) - order.indexOf(other.kind));
 }
 
-function listRisksOfMissingLinks(plan: Plan): Risk[] {
+function listRisksOfLinks(plan: Plan): Risk[] {
   const warnings = findWarnings(plan, 'KP224');
+  if (warnings.length > 0)
+    return [
+      { ...describeRiskOfMissingLinks(plan), code: 'KP224', isNew: true, accepted: joinReasons(warnings) },
+    ];
+  if (!canVipStayOnCutOffNode(plan)) return [];
+  const firstStep = 'track a vrrp_script without a weight that pings the gateway of each network of VRRP';
+  return [{ ...cutOffNode, finding: riskFindings.cutOffNode, firstStep, isNew: true }];
+}
+
+const cutOffNode: Risk = {
+  kind: 'failover-lost',
+  text: 'If the active node is cut off from the network of a VIP but keeps its carrier, Corosync still reaches it on another network. Unlike with Keepalived, the VIP stays there.',
+};
+
+function describeRiskOfMissingLinks(plan: Plan): Risk {
+  if (canLostLinkCauseLastingSplitBrain(plan))
+    return {
+      kind: 'split-brain',
+      text:
+        'Corosync has only one link. If the active node loses it, the VIPs of a group that does not need this link ' +
+        'stay there, and another node starts them too. That lasts until the link is back. With Keepalived, these VIPs stayed on one node.',
+    };
+  if (canVipStayOnCutOffNode(plan)) return cutOffNode;
+  return {
+    kind: 'vips-move-differently',
+    text: 'Corosync does not have a link on each network of VRRP. A failure of its network then affects the VIPs outside that network too.',
+  };
+}
+
+function listRisksOfUntranslatedVips(plan: Plan): Risk[] {
+  const places = plan.fates
+    .filter(({ fate, path }) => fate === 'manual' && path.includes('/virtual_ipaddress'))
+    .map(formatFileAndLine);
+  const warnings = findWarnings(plan, 'KP312').filter(({ from }) =>
+    from.some((place) => places.includes(formatFileAndLine(place))),
+  );
   if (warnings.length === 0) return [];
-  const risk: Risk = canLostLinkCauseLastingSplitBrain(plan)
-    ? {
-        kind: 'split-brain',
-        text:
-          'Corosync has only one link. If the active node loses it, the VIPs of a group that does not need this link ' +
-          'stay there, and another node starts them too. That lasts until the link is back. With Keepalived, these VIPs stayed on one node.',
-      }
-    : {
-        kind: 'vips-move-differently',
-        text: 'Corosync does not have a link on each network of VRRP. A failure of its network then affects the VIPs outside that network too.',
-      };
-  return [{ ...risk, code: 'KP224', isNew: true, accepted: joinReasons(warnings) }];
+  const text = 'The cluster does not run a VIP that Keepalived holds today.';
+  return [{ kind: 'vips-down', text, code: 'KP312', isNew: true, accepted: joinReasons(warnings) }];
 }
 
 function listRisksOfUnfencedResources(plan: Plan): Risk[] {

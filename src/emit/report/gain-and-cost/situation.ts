@@ -106,6 +106,9 @@ export function canLostLinkCauseLastingSplitBrain(plan: Plan): boolean {
   const linked = addresses.filter(
     ({ interfaces }) => !Object.values(interfaces).some((name) => unlinked.has(name)),
   );
+  // The plan has put the link on a network without a VIP.
+  if (linked.length === 0 && nodes.every((node) => node.addresses.length > 0))
+    return instances.some((instance) => instance.nodes.length > 1);
   return nodes.some(({ name: node }) => {
     // If Corosync finds the nodes by name, it may use any of the interfaces.
     const candidates = new Set(
