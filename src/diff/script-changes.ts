@@ -35,7 +35,7 @@ export function describeCodeChanges(
   // A generated script such as migrate.sh begins with values from the plan. If the plan has changed, skip that
   // beginning when comparing the old script with the new one, because plan changes are reported separately.
   const hasOtherValues = changes.length > 0 || hasOtherChecksums;
-  const selectComparedCode = hasOtherValues ? extractCodeSharedByAllPlans : (text: string) => text;
+  const selectComparedCode = hasOtherValues ? extractCodeSharedByAllPlans : removeCodesOfRisks;
   // One build of kp2pcm has only one text for each part of a script. A changed plan merely selects other parts.
   const isOneBuild = after.build?.scriptCode !== undefined && isSameKp2pcmBuild(before.build, after.build);
   const editedPaths = [...(before.edited ?? []), ...(after.edited ?? [])];
@@ -146,6 +146,11 @@ function findChangedScripts(before: WrittenFiles, after: WrittenFiles): ScriptPa
 function extractCodeSharedByAllPlans(script: string): string {
   const start = script.search(/^# Below this line nothing depends on the plan/m);
   return start < 0 ? '' : script.slice(start);
+}
+
+/** A changed risk is reported with the verdict. */
+function removeCodesOfRisks(script: string): string {
+  return script.replace(/^(?:OPEN|ACCEPTED)_RISKS=.*\n/gm, '');
 }
 
 /** Removes empty lines and comment lines from a script. The `#!` line is kept. */

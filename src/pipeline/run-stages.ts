@@ -9,7 +9,11 @@ import { buildConfigDocument, type ConfigDocument } from '../emit/config-documen
 import { draftCompanion } from '../emit/drafts/companion.ts';
 import { reportFeaturesUnsupportedInPlainMode } from '../emit/plain/refusals.ts';
 import { assumeToolsArePrepared } from '../emit/report/gain-and-cost/advice-text.ts';
-import { warnOfRisks, warnOfUnreadScripts } from '../emit/report/gain-and-cost/risk-messages.ts';
+import {
+  warnOfRisks,
+  warnOfRisksOfNodes,
+  warnOfUnreadScripts,
+} from '../emit/report/gain-and-cost/risk-messages.ts';
 import { listRisks } from '../emit/report/gain-and-cost/risks.ts';
 import { mustStay } from '../emit/report/gain-and-cost/situation.ts';
 import { mergeAssumedSettings } from '../keepalived/assumed-settings.ts';
@@ -149,8 +153,8 @@ function translateConfigurations(
 }
 
 /**
- * Adds a warning for each risk to data and each unread script that kp2pcm.yaml accepts. The others get none, because a
- * command that passes `--fail-on warning` in earlier releases must still pass.
+ * Adds a warning for each risk without one and each unread script that kp2pcm.yaml accepts. The others get none, because
+ * a command that passes `--fail-on warning` in earlier releases must still pass.
  */
 function addAcceptedRisks(
   plan: Plan,
@@ -158,7 +162,7 @@ function addAcceptedRisks(
   accepted: readonly AcceptedMessage[] | undefined,
 ): Pick<Translation, 'plan' | 'diagnostics'> {
   if (!accepted) return { plan, diagnostics };
-  const all = [...warnOfRisks(listRisks(plan)), ...warnOfUnreadScripts(plan)];
+  const all = [...warnOfRisks(listRisks(plan)), ...warnOfUnreadScripts(plan), ...warnOfRisksOfNodes()];
   const entries = findAcceptedWarnings(all, accepted);
   const risks = all.filter((risk) => entries.has(risk));
   return { plan: addWarningsToPlan(plan, risks, accepted), diagnostics: [...diagnostics, ...risks] };

@@ -115,8 +115,9 @@ describe('standard error', () => {
     [['-o', 'out'], 'out/MIGRATION.md'],
   ])('ends with the verdict and the next step for the options %j', async (words, report) => {
     const { stderr, stdout } = await translatePair(lostFailover, ...words);
-    expect(stderr.split('\n').slice(-3)).toEqual([
+    expect(stderr.split('\n').slice(-4)).toEqual([
       'Verdict: do not migrate yet: a failover is lost.',
+      expect.stringMatching(/^migrate\.sh stops until you resolve KP382, /),
       `Next: read ${report}, and then resolve the warning KP382`,
       '',
     ]);

@@ -1,4 +1,5 @@
 import { getStateDirectoryPath } from '../../emit/plain/scripts.ts';
+import { listCodesThatStopMigration } from '../../emit/report/gain-and-cost/verdict.ts';
 import { checksumsName } from '../../emit/scripts/scripts.ts';
 import { formatRequiredOption } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -59,22 +60,27 @@ export function writeAnsweredPlainMigration(command: string): string {
 
 export type ScriptName = 'migrate.sh' | 'check.sh' | 'rollback.sh';
 
-function writeScriptCommand(name: ScriptName, plan: Plan): string {
+export function writeScriptCommand(name: ScriptName, plan: Plan): string {
   const run = `timeout ${timeoutS} bash`;
   const devicePassword = plan.cluster.quorumDevice ? ' --device-password-file /root/password' : '';
   const newMac = formatRequiredOption(plan);
   // The nodes have stand-ins for the user's scripts.
-  // Preflight also stops at a command in keepalived.conf that controls Keepalived, whose loss a rehearsal should show.
-  const standIns =
-    plan.scriptCopies || findWarnings(plan, 'KP382', 'KP383').length > 0 ? ' --accept-differences' : '';
+  const standIns = plan.scriptCopies ? ' --accept-differences' : '';
+  // A rehearsal should show what a risk does. That includes a command in keepalived.conf that controls Keepalived.
+  const controls = findWarnings(plan, 'KP382', 'KP383').length > 0 ? ['KP382', 'KP730'] : [];
+  const risks = [...new Set([...listCodesThatStopMigration(plan), ...controls])]
+    .map((code) => ` --accept-risk ${code}`)
+    .join('');
   const options = {
-    'migrate.sh': `--yes --password-file /root/password${devicePassword}${newMac}${standIns}`,
+    'migrate.sh': `--yes --password-file /root/password${devicePassword}${newMac}${standIns}${risks}`,
     'check.sh': '',
     // The rehearsal should show what Keepalived does with the files, even if it has a split brain.
     'rollback.sh': '--yes --accept-losses',
   };
   if (!plan.plain) return `${run} ${name} ${options[name]} 2>&1`;
-  if (name === 'migrate.sh') return writeAnsweredPlainMigration(`${run} migrate.sh`);
+  // The plain script has no option that accepts a risk.
+  const acceptRisks = `sed -i '/^stop "the verdict forbids /d' migrate.sh`;
+  if (name === 'migrate.sh') return `${acceptRisks}\n${writeAnsweredPlainMigration(`${run} migrate.sh`)}`;
   return `echo yes | ${run} ${quoteText(`${getStateDirectoryPath(plan)}/${name}`)} 2>&1`;
 }
 

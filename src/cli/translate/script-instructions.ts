@@ -1,6 +1,11 @@
 import type { Diagnostic } from '../../../grammar/source/diagnostic.ts';
 import { nameUnseenInput } from '../../emit/report/gain-and-cost/unseen-input.ts';
-import { chooseFirstStep, judgePlan, listOpenRisks } from '../../emit/report/gain-and-cost/verdict.ts';
+import {
+  announceStopOfMigration,
+  chooseFirstStep,
+  judgePlan,
+  listOpenRisks,
+} from '../../emit/report/gain-and-cost/verdict.ts';
 import { isMissingInclude } from '../../emit/report/outcomes.ts';
 import { formatRequiredOption } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
@@ -17,6 +22,7 @@ export function explainPrintedScript(script: string, plan: Plan): string {
     '',
     `Verdict: ${text}.`,
     ...(provisional ? [`This is provisional: kp2pcm has not read ${nameUnseenInput(plan)}.`] : []),
+    ...announceStopOfMigration(plan),
     `The report (--emit report) has the gains and costs${advised}.`,
     ...(level === 'stay' ? [] : ['To archive the rollback script, use --emit rollback.']),
     `Next: ${level === 'stay' ? 'read the report. Do not run the script.' : chooseNextStep(script, plan)}`,

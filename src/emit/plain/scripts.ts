@@ -7,6 +7,7 @@ import { assignShellVariablesToSecrets } from '../commands/secret-variables.ts';
 import { createNodeNameFormatter, triggersShellCheckWarning } from '../commands/words.ts';
 import type { Artefact, ScriptName } from '../output-files.ts';
 import { renderTemplate } from '../render.ts';
+import { listCodesThatStopMigration } from '../report/gain-and-cost/verdict.ts';
 import { listAgentRequirements } from '../scripts/needs.ts';
 import { formatFileForScript } from '../scripts/page.ts';
 import { summarizeScripts } from '../scripts/summary.ts';
@@ -68,6 +69,7 @@ function buildDataForScriptTemplates(plan: Plan, pcs: PcsDialect) {
   return {
     sources: escapeToSingleLine(plan.sources.join(', ')),
     summary: summarizeScripts(plan),
+    openRisks: listCodesThatStopMigration(plan).join(' '),
     version: formatVersionWithChecksum(thisBuild),
     state: getStateDirectoryPath(plan),
     // Use the same lock file as the scripts that kp2pcm generates without `--plain`.

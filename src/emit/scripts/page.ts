@@ -14,6 +14,7 @@ import {
 import { describeScoreFormula } from '../report/instances.ts';
 import { renderAssumedSettingsFunction } from './assumed-settings.ts';
 import { formatChangeTable } from './change-table.ts';
+import { declareRisks } from './declared-risks.ts';
 import { listMigrationChanges, otherMigrationChanges } from './migration-changes.ts';
 import { listRequirementsAsShellCommands } from './needs.ts';
 import { isAgentFile, selectPartsOfScript } from './parts.ts';
@@ -39,6 +40,7 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     planId,
     sources: escapeToSingleLine(plan.sources.join(', ')),
     summary: summarizeScripts(plan),
+    risks: declareRisks(plan),
     migrationChanges: formatChangeTable(listMigrationChanges(plan), parts),
     otherMigrationChanges: formatChangeTable(otherMigrationChanges, parts),
     rollbackChanges: formatChangeTable(rollbackChanges, selectPartsOfScript(plan, 'rollback.sh')),

@@ -1,6 +1,7 @@
 import { agentText } from '../../../templates/agents/index.ts';
 import type { PartName } from '../../../templates/scripts/index.ts';
 import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
+import { checkerSecretFile } from '../../keepalived/lvs/checker-file.ts';
 import { standbyProgram } from '../../keepalived/scripts/line-edits.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan, PlanAddress, PlanFile } from '../../plan/plan.ts';
@@ -146,12 +147,20 @@ const parts: readonly ScriptPart[] = [
   { name: 'start-at-boot', for: 'shared', in: scriptsThatChangeCluster },
   { name: 'split-brain', for: 'shared', in: scriptsThatChangeCluster },
   { name: 'keepalived-settings', for: 'checks', in: scriptsThatInspectCluster },
+  { name: 'risks', for: 'checks', in: ['migrate.sh'] },
+  { name: 'lasting-outages', for: 'checks', in: ['migrate.sh'] },
   { name: 'setting-differences', for: 'checks', in: ['migrate.sh'], when: hasAssumedSettings },
   { name: 'compare-settings', for: 'checks', in: ['migrate.sh'], when: hasAssumedSettings },
   { name: 'scan-commands', for: 'checks', in: ['migrate.sh'] },
   { name: 'find-controls', for: 'checks', in: ['migrate.sh'] },
   { name: 'describe-controls', for: 'checks', in: ['migrate.sh'] },
   { name: 'report-controls', for: 'checks', in: ['migrate.sh'] },
+  {
+    name: 'power-commands',
+    for: 'checks',
+    in: ['migrate.sh'],
+    when: ({ unreadScripts = [] }) => unreadScripts.length > 0,
+  },
   // Every plan needs these parts, because Keepalived or an earlier plan may drop packets that this plan accepts.
   { name: 'drop-rules', for: 'checks', in: ['migrate.sh'] },
   { name: 'compare-drop-rules', for: 'checks', in: ['migrate.sh'] },
@@ -424,6 +433,12 @@ const parts: readonly ScriptPart[] = [
     for: 'steps',
     in: ['migrate.sh'],
     when: ({ balancers = [] }) => balancers.length > 0,
+  },
+  {
+    name: 'checker-password',
+    for: 'checks',
+    in: ['migrate.sh'],
+    when: ({ files }) => files.some(({ content }) => content.includes(`include ${checkerSecretFile}`)),
   },
   {
     name: 'balancer-peers',

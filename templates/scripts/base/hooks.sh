@@ -34,6 +34,7 @@ declare -A hooks=(
   # migrate.sh
   [filter_script]=''     # A script is copied for the nodes. Filters its text.
   [preflight]=''         # The preflight step of a migration or an update.
+  [risks]=''             # In preflight, or before the first change without it. Calls report_risk.
   [more_ports]=''        # Preflight probes the ports. Prints further ones, as list_cluster_ports does.
   [describe_watchdog]='' # Before any change. Prints the watchdog that the plan needs.
   [agent_checks]=''      # Preflight, and again before the cutover. Asks the installed agents.

@@ -1,7 +1,7 @@
 # The scripts record the progress of a migration in these state files. Every node has a copy in WORK_DIR.
 state_files=(serial plan scripts scripts-before backup places left-out added-nodes made-cluster making-cluster pushed
   before.xml new.xml base.xml planned.xml cutover-begun holding-still removing-plan undo-untold node-names all-places
-  quorum-device rollback-begun)
+  quorum-device rollback-begun risks)
 
 # Renames a file or a directory. Without sync, a power loss within the next 30 s could leave empty files.
 node_rename_durably() { # FROM TO

@@ -1,6 +1,6 @@
 # The node names often belong to a management network, whose failure did not affect Keepalived. This part keeps Corosync
 # from depending on such a network without the user's knowledge.
-add_hook preflight check_corosync_network
+add_hook risks check_corosync_network
 
 check_corosync_network() {
   local addresses comparison text planned_links=${links_of[${nodes[0]}]:-}
@@ -8,18 +8,22 @@ check_corosync_network() {
   addresses=$(list_corosync_addresses | xargs)
   query_nodes "${nodes[*]}" ip -o addr show
   comparison=$(compare_corosync_with_vrrp "$node_output" "$addresses" "${vip_keys[*]%\%*}")
-  if text=$(describe_leased_addresses "$comparison"); then warn "$text"; fi
+  if text=$(describe_leased_addresses "$comparison"); then report_network_risk KP771 "$text" lease "$comparison"; fi
   # The addresses of a plan are those of VRRP, or the user's choice. But an existing cluster may not have them.
   if [[ -n $planned_links && " $addresses " == *" ${planned_links//addr=/}"* ]]; then return 0; fi
   text=$(describe_other_network "$comparison") || return 0
   if [[ -n ${cluster[inside]} ]]; then
-    warn "$text$(print_advice_on_adding_link "$comparison")"
-  elif [[ ${option["accept-differences"]:-} == yes ]]; then
-    warn "${text%%$'\n'*}"
+    text+=$(print_advice_on_adding_link "$comparison")
   else
     text+=$(echo && print_addresses_for_yaml "$comparison" "${names_as_written:-${nodes[*]}}")
-    problem "$text"$'\n'"To use the network of the node names anyway, add --accept-differences."
   fi
+  report_network_risk KP778 "$text" apart "$comparison"
+}
+
+report_network_risk() { # CODE TEXT lease|apart COMPARISON
+  local affected
+  mapfile -t affected < <(awk -v kind="$3" '$1 == kind { print $2 }' <<<"$4")
+  report_risk "$1" "$2" "${affected[@]}"
 }
 
 # Prints the addresses that Corosync has, and those that the cluster step will give it.

@@ -11,15 +11,15 @@ usage: bash migrate.sh [OPTION]...
 
   --step NAME[,NAME...]   run only these steps: preflight, backup, prepare, cluster, configure, cutover, check
   --dry-run               print the commands without running them; the state of reachable nodes is still read
-  --yes                   do not ask for confirmation (the script may still ask for the password)
+  --yes                   do not ask for confirmation; this accepts no risk, and does not give the password
   --install               install the cluster packages in the prepare step
   --password-file FILE    read the password of the user hacluster from FILE instead of asking for it
   --cutover METHOD        ignored; accepted for compatibility with earlier releases
+  --accept-risk CODE      continue despite the risk with this code, such as KP636; repeat it for each risk
   --accept-moves          continue even if Pacemaker will move VIPs to nodes with higher scores after the cutover
   --accept-new-mac        continue even if VIPs leave the interface that Keepalived created (use_vmac, use_ipvlan)
   --accept-drops          continue even if VIPs that answer now will stop answering (no_accept, vrrp_strict)
-  --accept-differences    continue even if keepalived.conf or a script on a node differs from what the plan assumes,
-                          or if the node names put Corosync on another network than VRRP
+  --accept-differences    continue even if keepalived.conf or a script on a node differs from what the plan assumes
   --rollback FILE         copy FILE to the nodes as their rollback.sh; it must belong to the same plan
   --no-rollback           do not write rollback.sh beside this script, and allow the cutover without one
   --help                  show this help
@@ -41,6 +41,10 @@ confirm_before_changes() {
     question='This run has changed nothing yet.'
   fi
   if [[ -z ${cluster[state]} ]]; then detect_existing_cluster; fi
+  if ! is_step_selected preflight; then
+    run_hook risks
+    exit_if_problems_found "Nothing has been changed."
+  fi
   run_hook more_questions
   if [[ $changing == yes ]] && { is_step_selected cluster || is_step_selected configure; }; then
     preview_plan_update

@@ -1,17 +1,9 @@
 # Checks one node without changing it. Each line of output is `say`, `warn` or `problem`, followed by a message.
 node_run_preflight_checks() { # VARIABLES
-  local name version text open='trusted .{1,10}active|high-availability|540[45]'
+  local name version
   eval "$1"
   node_list_missing_programs "${requirements[@]}" | paste -sd ' ' | sed -n "s/..*/$lacking/p"
   if [[ $lacking == say* ]]; then node_check_repository; fi
-  # Warn if firewalld allows cluster traffic now, but its permanent configuration has neither a rule for that nor a
-  # `trusted` zone in use. The part `ports` finds a firewall that is closed now.
-  if [[ $(firewall-cmd --list-all-zones 2>/dev/null) =~ $open && $(firewall-cmd --get-default-zone) != trusted ]] &&
-    text=$(firewall-cmd --permanent --list-all-zones 2>/dev/null || true) && [[ ! $text =~ ${open#*|} ]] &&
-    [[ ! $(sed -n '/^trusted\b/,/^$/p' <<<"$text") =~ (interfaces|sources):\ [^[:space:]] ]]; then
-    echo "warn firewalld allows cluster traffic only until the next boot, which would cause a split brain. Add the" \
-      "same rule with --permanent, or save all current rules: firewall-cmd --runtime-to-permanent"
-  fi
   # Keepalived versions differ in how they read keepalived.conf. So warn if the installed version is outside the range
   # for which the file was translated. Appending `~` to the upper limit excludes that limit from the range.
   version=$(keepalived --version 2>&1 | awk 'NR == 1 { sub("v", "", $2); print $2 }' || true)
@@ -22,7 +14,6 @@ node_run_preflight_checks() { # VARIABLES
   fi
   [[ $(systemctl show --property=LoadState "$KEEPALIVED_UNIT") == LoadState=@(loaded|masked)* ]] ||
     echo "problem the unit $KEEPALIVED_UNIT does not exist."
-  node_report_unit_overrides "$KEEPALIVED_UNIT"
   node_check_host "${names[@]}"
   if [[ " $joining" == *" $this_node "* ]]; then node_report_expired_account; fi
   for name in $links; do
@@ -58,26 +49,6 @@ node_report_expired_account() {
   expiry_day=$(getent shadow hacluster | cut -d : -f 8) || true
   if [[ -z $expiry_day ]] || ((expiry_day * 86400 > $(printf '%(%s)T' -1))); then return 0; fi
   echo "problem the account hacluster has expired, so pcs cannot log in. Run there: chage -E -1 hacluster"
-}
-
-# Warns of local settings in Keepalived's systemd unit that do not apply under Pacemaker. Secret values are not shown.
-node_report_unit_overrides() { # UNIT
-  local key value lost='Under Pacemaker, scripts get only the variables in /etc/kp2pcm/environment.'
-  {
-    systemctl cat "$1" | awk '/^# \/.*\.(service|conf)$/ { packaged = $2 ~ /^\/(usr\/)?lib\// } !packaged' || true
-    grep -hsE '^\w+=' /etc/{default,sysconfig}/keepalived | sed 's/=.*//; s/^/Environment=/' || true
-  } 2>/dev/null | while IFS='= ' read -r key value; do
-    case $key=$value in
-      "$key=" | *=network-online.target | Environment=DAEMON_ARGS | Environment=KEEPALIVED_OPTIONS) ;;
-      EnvironmentFile=*/etc/default/keepalived | EnvironmentFile=*/etc/sysconfig/keepalived) ;;
-      Environment=*) echo "warn $1 sets $(xargs printf '%s\n' <<<"$value" | cut -d = -f 1 | xargs). $lost" ;;
-      EnvironmentFile=*) echo "warn $1 reads variables from ${value#-}. $lost" ;;
-      Wants=* | Requires=* | BindsTo=*)
-        echo "warn $1 starts $value, and will no longer do so at boot. If it is needed: systemctl enable $value"
-        ;;
-      ExecStartP* | ExecStop*) echo "warn $1 has $key=${value%% *}, which the cluster does not run." ;;
-    esac
-  done
 }
 
 # Prints a problem if Keepalived or Corosync belongs to a setup that these scripts must not touch, such as a container.
@@ -128,7 +99,9 @@ check_nodes() {
       problem "This script cannot reach $node. $(print_advice_on_ssh migrate.sh)"
     fi
   done
-  if [[ ${option["accept-differences"]:-} == yes || -n ${plan[followed]} ]]; then stop_severity=warn; fi
+  if [[ ${option["accept-differences"]:-} == yes || -n ${plan[followed]} ]] || is_risk_accepted KP382; then
+    stop_severity=warn
+  fi
   if ((${#needed_files[@]} > 0)); then collect_checks_to_try; fi
   query_nodes "${reachable_nodes[*]}" node_run_preflight_checks \
     "$(declare -p nodes requirements needed_files checks_to_try handled_stops stop_severity READ_AS KEEPALIVED_UNIT names lacking links joining)"
@@ -200,6 +173,8 @@ run_preflight_step() {
   local resource group node text
   if [[ ${#reachable_nodes[@]} == 0 && $dry_run == yes ]]; then
     say "+ check the versions, names, packages, scripts, services, clusters and VIPs of ${nodes[*]}"
+    report_risks_of_plan
+    exit_if_problems_found "Nothing has been changed."
     return 0
   fi
   detect_existing_cluster
@@ -209,6 +184,7 @@ run_preflight_step() {
   exit_if_problems_found "Nothing has been changed."
   check_nodes
   check_rollback_script
+  run_hook risks
   run_hook preflight
   exit_if_problems_found "Nothing has been changed."
   if [[ ${cluster[state]} == foreign ]]; then problem "${cluster[text]}"; else say "${cluster[text]}"; fi

@@ -23,9 +23,9 @@ check_nfs_server() {
     exports+=("${directory%/}" "${parameter_of["$id clientspec"]:-}" "${parameter_of["$id fsid"]:-}")
   done
   query_nodes "$(list_nfs_nodes)" node_check_nfs_client_names "${exports[@]}"
-  print_messages_from_nodes
+  print_messages_and_risks_from_nodes
   query_nodes "$active" node_check_nfs_server "${nfs[state]}" "${exports[@]}"
-  print_messages_from_nodes
+  print_messages_and_risks_from_nodes
 }
 
 check_nfs_disks() { # ACTIVE-NODE
@@ -33,7 +33,7 @@ check_nfs_disks() { # ACTIVE-NODE
   for id in $(list_nfs_group_resources Filesystem); do
     query_nodes "$(list_nfs_nodes)" node_check_nfs_disk "$1" "${parameter_of["$id device"]:-}" \
       "${parameter_of["$id directory"]}" "${parameter_of["$id fstype"]:-}"
-    print_messages_from_nodes
+    print_messages_and_risks_from_nodes
   done
 }
 
@@ -58,7 +58,7 @@ node_check_nfs_disk() { # ACTIVE-NODE DEVICE DIRECTORY TYPE
   elif [[ $this_node == "$1" && " $places " != *" ${3%/} "* ]]; then
     echo "problem this is the active node, but $2 is not mounted at $3. Mount it, or correct kp2pcm.yaml."
   elif [[ $2 == /dev/* && ! -e $2 ]]; then
-    echo "warn the device $2 does not exist. The NFS server cannot move to this node while it is missing."
+    echo "risk KP780 the device $2 does not exist, so the NFS server cannot move to this node. Attach the disk."
   fi
   if options=$(findmnt --fstab --noheadings --output OPTIONS --mountpoint "$3") && [[ ,$options, != *,noauto,* ]]; then
     echo "problem /etc/fstab mounts $3 at boot, even if another node uses the disk. Add the option noauto there."
@@ -103,7 +103,8 @@ node_check_nfs_client_names() { # [DIRECTORY CLIENTS FSID]...
     if [[ $2 == +([A-Za-z0-9._-]) && $2 != +([0-9.]) ]]; then
       canonical=$(getent ahosts "$2" | awk 'NR == 1 { print $3 }') || true
       if [[ -z $canonical ]]; then
-        echo "warn the NFS client $2 does not resolve here, so the export of $1 cannot start on this node."
+        echo "risk KP780 the NFS client $2 does not resolve here, so the export of $1 cannot start on this node." \
+          "Add the name to /etc/hosts, or remove it from kp2pcm.yaml."
       elif [[ $canonical != "$2" ]]; then
         echo "problem exportfs lists the NFS client $2 as $canonical, so the agent would never find the export of $1." \
           "Write clients: $canonical in kp2pcm.yaml, and translate again."

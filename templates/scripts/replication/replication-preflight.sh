@@ -50,7 +50,7 @@ check_role_scripts() {
   local clone script node index report=problem files=() agents=''
   local remedy='List it under replaced-scripts in kp2pcm.yaml or remove the command, and translate again.'
   remedy+=' If it is about other data, add --accept-role-scripts.'
-  if [[ $changing == yes || ${option["accept-role-scripts"]:-} == yes ]]; then report=warn; fi
+  if [[ $changing == yes || ${option["accept-role-scripts"]:-} == yes ]] || is_risk_accepted KP600; then report=warn; fi
   for clone in ${plan[followed]}; do
     while read -r script; do
       if [[ -n $script ]]; then "$report" "$script changes the role of $clone beside the cluster. $remedy"; fi

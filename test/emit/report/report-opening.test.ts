@@ -32,7 +32,9 @@ describe('a script that stops Keepalived', () => {
 
   it.each([undefined, watchdog])('opens the report as a lost failover, with the settings %j', (yaml) => {
     const plan = planCheck(stopsAndSucceeds, yaml);
-    expect(readVerdict(plan)).toBe('**Do not migrate yet: a failover is lost.**');
+    expect(readVerdict(plan)).toMatch(
+      /^\*\*Do not migrate yet: a failover is lost\.\*\* migrate\.sh stops .*KP382/,
+    );
     expect(readOpening(plan)).not.toContain('as Keepalived does');
     expect(listDecisions(plan)[0]).toContain('(KP382, ');
     expect(renderReportText(plan)).not.toContain('No directive behaves differently');

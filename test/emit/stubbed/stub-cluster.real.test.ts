@@ -129,11 +129,13 @@ describe('migrate.sh, in a cluster without resources,', () => {
 describe('if the cluster is not enabled at boot,', () => {
   const disabled = 'UnitFileState=disabled\n';
 
-  it('migrate.sh warns and continues, in a cluster that it has not created', () => {
+  it('migrate.sh stops in a cluster that it has not created, and warns if the risk is accepted', () => {
     const world = createSimulatedNodes('pair');
     world.writeCorosyncFiles({ name: 'db' });
     world.writeFile('pacemaker.service', disabled);
-    const { status, output } = runClusterStep(world);
+    expect(runClusterStep(world)).toMatchObject({ status: 1, output: expect.stringContaining('KP777') });
+    const accepted = ['--step', 'cluster', '--yes', '--accept-risk', 'KP777'];
+    const { status, output } = world.runScript('migrate.sh', accepted);
     for (const node of ['lb1', 'lb2'])
       expect(output).toContain(`Warning: Neither the cluster nor Keepalived will start when ${node} boots`);
     expect(status).toBe(0);

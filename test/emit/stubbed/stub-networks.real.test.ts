@@ -33,10 +33,10 @@ const exitWith = (status: number, text: string) => ({ status, output: expect.str
 const silentSuccess = { status: 0, output: expect.not.stringContaining('than VRRP') };
 
 describe('if the node names belong to another network than VRRP', () => {
-  it('a first migration stops and prints the addresses, unless it has --accept-differences', () => {
+  it('a first migration stops and prints the addresses, unless it accepts KP778', () => {
     const world = createNodes();
     expect(runPreflight(world)).toMatchObject(exitWith(1, printedYaml));
-    expect(runPreflight(world, '--accept-differences')).toMatchObject(exitWith(0, 'than VRRP'));
+    expect(runPreflight(world, '--accept-risk', 'KP778')).toMatchObject(exitWith(0, 'than VRRP'));
   });
 
   it('a plan from one file prints the node names that kp2pcm.yaml needs', () => {
@@ -49,11 +49,11 @@ describe('if the node names belong to another network than VRRP', () => {
     expect(runPreflight(createNodes(planAddressesIn('198.51.100')))).toMatchObject(silentSuccess);
   });
 
-  it('an existing cluster gets a warning until it has the link, even if the plan has its addresses', () => {
+  it('a first migration into an existing cluster stops until it has the link, even if the plan has its addresses', () => {
     const world = createNodes(planAddressesIn('192.0.2'));
     world.writeCorosyncFiles({ name: 'web' });
     const command = 'pcs cluster link add lb1=192.0.2.1 lb2=192.0.2.2 options link_priority=2 ';
-    expect(runPreflight(world)).toMatchObject(exitWith(0, command));
+    expect(runPreflight(world)).toMatchObject(exitWith(1, command));
     const file = 'corosync/lb1/corosync.conf';
     world.writeFile(file, world.readFile(file)?.replace(/name: lb(\d)/g, '$&\nring1_addr: 192.0.2.$1') ?? '');
     expect(runPreflight(world)).toMatchObject(silentSuccess);

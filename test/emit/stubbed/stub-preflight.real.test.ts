@@ -73,6 +73,7 @@ it('preflight stops at a stop of Keepalived, unless the plan handles it or the u
   const accepted = listPreflightWarnings(unread, '--accept-differences').join();
   expect(accepted).toContain('stops Keepalived');
   expect(accepted).not.toContain('Nothing has been changed');
+  expect(listPreflightWarnings(unread, '--accept-risk', 'KP382').join()).toBe(accepted);
   const keepalivedStops = { checks: [], copies: [], handled: [file] };
   const handled = simulateNodesWithChangedPlan(() => ({ scripts, keepalivedStops }));
   expect(listPreflightWarnings(handled).join()).not.toMatch(/leave\.sh|Nothing has been changed/);
@@ -116,18 +117,18 @@ it('preflight reports a VIP that is not on the node where its database is promot
   );
 });
 
-it('preflight warns if firewalld will block the cluster traffic after the next boot, but not if a zone allows it', () => {
+it('preflight stops if firewalld will block the cluster traffic after the next boot, but not if a zone allows it', () => {
   const world = simulateNodesWithChangedPlan(() => ({}));
   const runPreflightWithFirewallZones = (zones: string) => {
     world.writeFile('firewall', zones);
     const text = world.callScriptFunctions(
       'migrate.sh',
-      'this_node=lb1 reachable_nodes=(lb2)\ncheck_nodes',
+      'this_node=lb1 reachable_nodes=(lb2)\nreport_lasting_outages',
     ).output;
     // Check that preflight never advises `firewall-cmd --reload`. A reload drops the rules that are not permanent, and
     // the rule that allows VRRP may be one of them.
     expect(text).not.toContain('--reload');
-    return text.replaceAll('Warning: ', '');
+    return text;
   };
   const zone = 'public (active)\n  target: default\n  services: dhcpv6-client ssh\n  ports: \n\n';
   // A firewall that is closed now is left to the probe of the ports.
@@ -155,7 +156,7 @@ esac\n`,
   setPermanentFirewallZones(`${zone}${formatTrustedZone('')}work\n  interfaces: eth1\n`);
   for (const running of [zone.replace('ssh', 'high-availability ssh'), active])
     expect(runPreflightWithFirewallZones(running)).toMatch(
-      /^lb2: .* only until the next boot.* firewall-cmd --runtime-to-permanent$/m,
+      /^!! lb2: .* only until the next boot.* firewall-cmd --runtime-to-permanent\n.* KP772/m,
     );
 });
 

@@ -45,20 +45,19 @@ Environment=PACKAGED=1
 # /etc/systemd/system/keepalived.service.d/site.conf
 Wants=route-reader.service
 Environment=FLOATING_IPS=198.51.100.9 "TOKEN=top secret"
-EnvironmentFile=-/etc/site.env
 ExecStopPost=
 ExecStopPost=/usr/local/bin/release --key secret`;
     world.writeFile('hook', `if [[ "$name $1" == 'systemctl cat' ]]; then echo '${unit}'; fi\n`);
+    world.writeFile('route-reader.service', 'LoadState=loaded\nUnitFileState=disabled\n');
     const { status, output } = runPreflight(world);
     // Preflight also runs the plan's check, whose result depends on whether this machine runs haproxy.
     expect(extractWarningsForLb1(output).filter((text) => !text.startsWith('chk_haproxy '))).toEqual([
-      expect.stringMatching(/starts route-reader\.service, .*systemctl enable route-reader\.service$/),
-      expect.stringMatching(/sets FLOATING_IPS TOKEN\. .*\/etc\/kp2pcm\/environment/),
-      expect.stringMatching(/reads variables from \/etc\/site\.env/),
       expect.stringMatching(/has ExecStopPost=\/usr\/local\/bin\/release, /),
+      expect.stringMatching(/starts route-reader\.service .*systemctl enable route-reader\.service$/),
+      expect.stringMatching(/sets FLOATING_IPS TOKEN\. .*\/etc\/kp2pcm\/environment/),
     ]);
     expect(output).not.toContain('secret');
-    expect(status).toBe(0);
+    expect(status).toBe(1);
   });
 
   const id = '0123456789ab'.padEnd(64, 'c');

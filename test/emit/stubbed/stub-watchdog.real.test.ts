@@ -81,7 +81,8 @@ describe('migrate.sh with a watchdog', () => {
   it('does not set up sbd in a cluster that it has not created', () => {
     const world = copy(fresh);
     world.writeCorosyncFiles({ name: 'theirs' });
-    for (const node of nodes) world.writeFile(`on/${node}-pacemaker`, 'yes\n');
+    for (const node of nodes)
+      for (const state of ['on', 'boot']) world.writeFile(`${state}/${node}-pacemaker`, 'yes\n');
     const { status, output } = world.runScript('migrate.sh', ['--yes']);
     expect([status, output]).toEqual([
       1,

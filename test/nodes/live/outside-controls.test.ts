@@ -87,12 +87,12 @@ describe.skipIf(!canRunClusterTests())('with a cron job that stops Keepalived, a
   });
   afterAll(() => cluster?.destroy());
 
-  it('preflight stops at each of them, unless the differences are accepted', async () => {
+  it('preflight stops at each of them, unless their codes are accepted', async () => {
     refusal = requireExitStatus(1, await runPreflight());
     expect(refusal).toMatch(new RegExp(`(?<!Warning: )lb2: ${job}:1 stops`));
     expect(refusal).toMatch(new RegExp(`(?<!Warning: )lb1: ${dropIn}:2 restarts`));
     expect(refusal).not.toContain('Sesame');
-    requireExitStatus(0, await runPreflight('--accept-differences'));
+    requireExitStatus(0, await runPreflight('--accept-risk KP730 --accept-risk KP731'));
   });
 
   it('the printed remedies move the VIP and bring it back under Keepalived', async () => {

@@ -109,9 +109,9 @@ describe.skipIf(!canRunClusterTests())('a pair whose node names belong to a mana
     await runScript(0, 'rollback.sh --yes --destroy-cluster');
   });
 
-  it('is migrated with --accept-differences, and an update prints a command that makes it independent', async () => {
+  it('is migrated with its risks accepted, and an update prints a command that makes it independent', async () => {
     await translate('{}');
-    await runScript(0, `${migrate} --accept-differences`);
+    await runScript(0, `${migrate} --accept-risk KP771 --accept-risk KP778`);
     const [command = 'false'] = /pcs cluster link add .*/.exec(await runScript(0, migrate)) ?? [];
     await cluster.run('lb1', command);
     // A new token rewrites the timers, which must fit two links although the plan has one.

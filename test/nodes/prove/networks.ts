@@ -127,7 +127,11 @@ export async function measureNetworkTypes(
   await cluster.runNetworkScript(networkScript);
   await startKeepalived(cluster, buildSetupForNode);
   await copyOutputToNode(cluster, 'lb1', generateOutputFiles(buildSetupForNode, cluster.nodes));
-  await measureEvent('migrate.sh', 'lb1', buildScriptAction('migrate.sh', '--accept-new-mac'));
+  await measureEvent(
+    'migrate.sh',
+    'lb1',
+    buildScriptAction('migrate.sh', '--accept-new-mac --accept-risk KP224'),
+  );
   await measureEvent(
     'the active link of the bond is lost',
     'lb1',

@@ -1,3 +1,4 @@
+import { listCodesThatStopMigration } from '../../../src/emit/report/gain-and-cost/verdict.ts';
 import { translate } from '../../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
@@ -84,6 +85,10 @@ export function translateFixtureToPlan(fixture: string, options: TranslateOption
   const input = buildTranslateInputForFixture(found);
   const { plan } = translate({ ...input, options: { ...input.options, ...options } });
   if (!plan) throw new Error(`${fixture} is not translated`);
+  const risks = listCodesThatStopMigration(plan);
+  const warnings = (plan.warnings ?? []).map((warning) =>
+    risks.includes(warning.code) ? { ...warning, accepted: 'the nodes are simulated' } : warning,
+  );
   // Remove the user's scripts and secrets from the plan, because the simulated nodes do not have these files.
-  return { ...plan, scripts: [], secrets: [] };
+  return { ...plan, warnings, scripts: [], secrets: [] };
 }

@@ -9,7 +9,14 @@ import type { Point } from './point.ts';
 import { riskKinds } from './risk-kinds.ts';
 import { isAboutData, listRisks } from './risks.ts';
 import { findCheckOfPrimary, hasUnreadNotifyScripts, movesData, mustStay } from './situation.ts';
-import { adviseHowToProtectData, chooseFirstStep, judgePlan, judgeRisks, listOpenRisks } from './verdict.ts';
+import {
+  adviseHowToProtectData,
+  announceStopOfMigration,
+  chooseFirstStep,
+  judgePlan,
+  judgeRisks,
+  listOpenRisks,
+} from './verdict.ts';
 
 /** The gain and cost of one migration in a few words. */
 export interface GainAndCost {
@@ -46,6 +53,7 @@ export function buildGainAndCostSection(plan: Plan) {
   return {
     subject: plan.nodes.length === 2 ? 'pair' : 'cluster',
     verdict: capitalize(judgeRisks(openRisks)?.text ?? ''),
+    stop: announceStopOfMigration(plan).join(''),
     provisional: judgePlan(plan).provisional ?? '',
     risks: risks.map(({ kind, text, code = '', finding, accepted }) => ({
       title: capitalize(riskKinds[kind].phrase),

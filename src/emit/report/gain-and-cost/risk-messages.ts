@@ -1,5 +1,5 @@
 import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
-import { riskFindings } from '../../../diagnostics/risk-findings.ts';
+import { nodeRiskFindings, riskFindings } from '../../../diagnostics/risk-findings.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
@@ -13,6 +13,11 @@ export function warnOfRisks(risks: readonly Risk[]): Diagnostic[] {
   return risks.flatMap(({ finding, text }) =>
     finding ? report(finding, { summary: finding.title, detail: text }) : [],
   );
+}
+
+/** Returns a warning for each risk that only preflight can find, so that kp2pcm.yaml can accept it. */
+export function warnOfRisksOfNodes(): Diagnostic[] {
+  return Object.values(nodeRiskFindings).map((finding) => report(finding, { summary: finding.title }));
 }
 
 const unreadPrefix = 'kp2pcm has not read ';

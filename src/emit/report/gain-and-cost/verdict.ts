@@ -66,6 +66,21 @@ export function listOpenRisks(plan: Plan): Risk[] {
   return listRisks(plan).filter(isOpen);
 }
 
+/** Lists the codes of the open risks that forbid the migration. */
+export function listCodesThatStopMigration(plan: Plan): string[] {
+  return [...new Set(listOpenRisks(plan).filter(forbidsMigration).map(getCodeOfRisk))];
+}
+
+/** Returns one line that says what stops migrate.sh, or no line if nothing does. */
+export function announceStopOfMigration(plan: Plan): string[] {
+  const codes = listCodesThatStopMigration(plan);
+  if (codes.length === 0) return [];
+  const option = plan.plain ? '' : ' or with its option --accept-risk';
+  return [
+    `migrate.sh stops until you resolve ${joinWithAnd(codes)}, or accept the risk in kp2pcm.yaml${option}.`,
+  ];
+}
+
 /** Returns the verdict on a migration with open risks, such as "do not migrate yet: a failover is lost". */
 export function judgeRisks(risks: readonly Risk[]): Pick<Verdict, 'level' | 'text'> | undefined {
   if (risks.length === 0) return undefined;
@@ -131,6 +146,7 @@ export function formatVerdictAndNextStep(plan: Plan, report: string): string {
   const verdict = judgePlan(plan);
   const lines = [
     ...listLinesOfVerdict(verdict),
+    ...announceStopOfMigration(plan),
     ...(verdict.advice ? listLinesOfAdvice(verdict.advice, ['Its report has the gains and costs.']) : []),
   ];
   return `${lines.join('\n')}\nNext: read ${report}${next}\n`;
