@@ -1,5 +1,13 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
-import type { Constraint, FencingLevel, Origin, Plan, Primitive, Resource } from '../../plan/plan.ts';
+import type {
+  Constraint,
+  FencingLevel,
+  Origin,
+  Plan,
+  Primitive,
+  Property,
+  Resource,
+} from '../../plan/plan.ts';
 import { listColocationsAndOrders } from '../../plan/replication.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import { encodeSpacesInXmlAttributeValues, escapeHyphensForXmlComment } from '../../text/quote-xml.ts';
@@ -15,7 +23,8 @@ import {
   renderLocationXml,
   renderPrimitiveXml,
 } from './cib.ts';
-import { explainHowToSetCorosyncTimers, renderHeaderComment } from './head.ts';
+import { groupPropertiesByCluster } from './cluster-properties.ts';
+import { explainHowToSetCorosyncTimers, type HeaderParagraph, renderHeaderComment } from './head.ts';
 import { escapeOptionsForXmlComment, explainWhatProtectionNeedsFirst } from './protection.ts';
 
 // The usage instructions that are written into a comment at the top of configure.crm. They must not contain `--`,
@@ -31,9 +40,9 @@ const usageInstructions = [
  * commands create, except for the parameters that older releases of IPaddr2 lack.
  */
 export function renderCrmshConfiguration(plan: Plan): string {
-  const { properties, resources, constraints, fencingLevels, alerts } = removeParametersOfNewerAgents(plan);
+  const { resources, constraints, fencingLevels, alerts } = removeParametersOfNewerAgents(plan);
   const { colocations, orders } = listColocationsAndOrders(plan);
-  const settings = properties.map(({ name, value }) => `${name}=${quoteForCrmsh(value)}`);
+  const { settings, instructions } = separateWeakeningProperties(plan);
   const addOriginComment = ({ origin }: { readonly origin: Origin }, ...lines: string[]) => [
     formatComment(formatReasonWithConfigLines(origin)),
     ...lines,
@@ -62,11 +71,29 @@ export function renderCrmshConfiguration(plan: Plan): string {
   ];
   const head = renderHeaderComment(plan, [
     ...escapeOptionsForXmlComment(explainWhatProtectionNeedsFirst(plan, 'crmsh')),
+    ...instructions,
     ...usageInstructions,
     explainHowToSetCorosyncTimers(plan, 'crmsh'),
     ...explainOmittedParameters(plan),
   ]).map(formatComment);
   return `${[head, ...blocks].map((lines) => lines.join('\n')).join('\n\n')}\n`;
+}
+
+/** configure.crm cannot test what the cluster has, so it lacks the properties that turn fencing or quorum off. */
+function separateWeakeningProperties(plan: Plan): { settings: string[]; instructions: HeaderParagraph[] } {
+  const { forUnfencedCluster, quorumPolicy } = groupPropertiesByCluster(plan);
+  const weakening = [...forUnfencedCluster, ...quorumPolicy.filter(({ value }) => value === 'ignore')];
+  const format = ({ name, value }: Property): string => `${name}=${quoteForCrmsh(value)}`;
+  const settings = plan.properties.filter((property) => !weakening.includes(property)).map(format);
+  if (weakening.length === 0) return { settings, instructions: [] };
+  return {
+    settings,
+    instructions: [
+      'PROPERTIES: this file does not turn off the fencing or the quorum policy of a cluster. Only on a new ' +
+        'cluster that has neither, run this command first:',
+      { command: `crm configure property ${weakening.map(format).join(' ')}` },
+    ],
+  };
 }
 
 function renderResource(resource: Resource): string[] {

@@ -3,11 +3,12 @@ import { convertLineAndColumnToRange } from '../../mapping/contribution.ts';
 import { pacemakerFindings } from '../../mapping/findings.ts';
 import type { CommandWithSecrets } from '../../plan/command-with-secrets.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
-import type { Plan, Primitive } from '../../plan/plan.ts';
+import type { Plan, Primitive, Property } from '../../plan/plan.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { hasOnlyValidXmlCharacters } from '../../text/quote-xml.ts';
+import { buildCommandsToSetClusterProperties } from '../commands/commands.ts';
 import {
   addParametersForNewerAgents,
   buildPcsCommandsForAnyAgentRelease,
@@ -20,6 +21,7 @@ import { renderTemplate } from '../render.ts';
 import { formatCommandsForScript, listShellVariablesForNodeNames } from '../scripts/page.ts';
 import { renderAnsibleVariables } from './ansible.ts';
 import { renderCibXml } from './cib.ts';
+import { groupPropertiesByCluster } from './cluster-properties.ts';
 import { canCrmshStoreValueIntact, renderCrmshConfiguration } from './crmsh.ts';
 import { explainHowToSetCorosyncTimers, renderHeaderComment } from './head.ts';
 import { renderInstallFilesScript } from './install-files.ts';
@@ -33,7 +35,6 @@ const listUsageInstructions = ({ cluster: { quorumDevice, watchdog } }: Plan) =>
       'or run this file there with bash -e. ') +
     'To configure the cluster while Keepalived still holds the VIPs, ' +
     'run pcs property set maintenance-mode=true first.',
-  'The command pcs property set changes cluster-wide settings, including fencing. Leave it out if the cluster runs other resources.',
 ];
 
 /**
@@ -41,7 +42,10 @@ const listUsageInstructions = ({ cluster: { quorumDevice, watchdog } }: Plan) =>
  * no passwords. It reads them from files or environment variables when it runs.
  */
 function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
-  const commands = buildPcsCommandsForAnyAgentRelease(plan, pcs)
+  const { forAnyCluster, forUnfencedCluster, quorumPolicy } = groupPropertiesByCluster(plan);
+  const formatProperties = (properties: readonly Property[]) =>
+    formatCommandsForScript(buildCommandsToSetClusterProperties({ ...plan, properties }));
+  const commands = buildPcsCommandsForAnyAgentRelease({ ...plan, properties: forAnyCluster }, pcs)
     .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: replaceSecretsWithVariables(plan, command.words) }));
   return renderTemplate('configure.sh', {
@@ -64,6 +68,11 @@ function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string
     variables: listShellVariablesForNodeNames(plan),
     secrets: assignShellVariablesToSecrets(plan),
     literal: triggersShellCheckWarning(commands.flatMap(({ words }) => words)),
+    guardsProperties: forUnfencedCluster.length + quorumPolicy.length > 0,
+    unfencedCommands: formatProperties(forUnfencedCluster),
+    policyCommands: formatProperties(quorumPolicy),
+    /** Such a policy replaces `ignore`, with which a quorum device has no effect and a watchdog is unsafe. */
+    obeysQuorum: quorumPolicy.some(({ value }) => value !== 'ignore'),
     planCommands: formatCommandsForScript(commands),
   });
 }

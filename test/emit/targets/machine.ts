@@ -97,14 +97,18 @@ export class Machine {
     return { cib: this.verifyCibFile(file), output };
   }
 
-  /** Loads a crmsh configuration into an empty CIB and returns the result. */
+  /** Loads a crmsh configuration into an empty CIB, after the command that it gives for a new cluster. */
   buildCibWithCrmsh(configuration: string): string {
     const file = this.writeEmptyCib();
     writeFileSync(this.pathOnHost('configure.crm'), configuration);
-    this.runProgram(['crm', '-F', 'configure', 'load', 'update', this.pathInsideRoot('configure.crm')], '', {
-      CIB_file: file,
-      HOME: this.folder,
-    });
+    const env = { CIB_file: file, HOME: this.folder };
+    const [, first] = /^# +crm (configure property .*)/m.exec(configuration) ?? [];
+    if (first) this.runProgram(['crm', '-F', ...first.split(' ')], '', env);
+    this.runProgram(
+      ['crm', '-F', 'configure', 'load', 'update', this.pathInsideRoot('configure.crm')],
+      '',
+      env,
+    );
     return this.verifyCibFile(file);
   }
 
