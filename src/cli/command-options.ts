@@ -34,6 +34,8 @@ export interface Options
   readonly nodes?: readonly string[];
   readonly bystander?: readonly string[];
   readonly companion?: string | false;
+  /** The recorded options that an output directory should no longer keep. */
+  readonly unset?: readonly (keyof Options)[];
   readonly strict?: boolean;
   readonly failOnRisk?: boolean;
   readonly failOn?: (typeof severities)[number];
@@ -81,11 +83,19 @@ type OptionDefinitions = Readonly<
 >;
 type ValueReader = (word: string, before?: unknown) => unknown;
 
+const unset: OptionDefinitions = {
+  '--unset <a,b,...>': [
+    'remove options that the output directory keeps, such as quorum-device; nodes also removes the names of NODE=FILE',
+    parseKeptOptionNames,
+  ],
+};
+
 const output: OptionDefinitions = {
   '-o, --output <dir>': 'write all scripts, MIGRATION.md, RUNBOOK.md and plan.json to this directory',
   '--overwrite': 'with -o: also replace files that you have edited, and keep a copy of each',
   '--check': 'with -o: write nothing, and exit with 1 if the directory is out of date',
   '--texts': 'with --check: also show the changed lines of each file',
+  ...unset,
   '--emit <name>': [
     `print one file to standard output: ${joinChoicesWithOr(Object.keys(filesByEmitValue))} (default: migrate)`,
     parseEmitOptionValue,
@@ -293,6 +303,7 @@ export const commandDefinitions = {
         '-r, --recursive':
           'compare all output directories in two directory trees, and report those that are out of date',
         '--texts': 'also show the changed lines of each generated file',
+        ...unset,
         ...messages,
       },
       ...commonOptionGroups,
@@ -305,6 +316,7 @@ export const commandDefinitions = {
       'Options:': {
         '--check': 'write nothing, and exit with 1 if a directory is out of date',
         '--overwrite': 'also replace files that you have edited, and keep a copy of each',
+        ...unset,
         ...failOnRisk,
         ...messages,
       },
@@ -374,9 +386,19 @@ export function listCommandOptions(command: CommandName) {
   );
 }
 
-/** Returns the help text of a translation option, given its long flag. */
-export function getOptionHelp(flag: string): string {
-  return listCommandOptions('translate').find(({ flags }) => flags.split(' ')[0] === flag)?.meaning ?? '';
+/** Converts the name of an option in `Options` to its name on the command line, without the leading hyphens. */
+export function toFlagName(name: string): string {
+  return name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+}
+
+/** Parses the value of --unset, such as `quorum-device,fencing`, into the names in `Options`. */
+function parseKeptOptionNames(list: string, previous: unknown = []): unknown {
+  const toName = (flag: string): string => flag.trim().replace(/^(?:--)?(?:no-)?| .*/g, '');
+  const known = new Set(Object.keys({ ...input, ...cluster }).map(toName));
+  const names = list.split(',').map(toName);
+  if (!names.every((name) => known.has(name)))
+    rejectOptionValue(`Allowed choices are ${[...known].join(', ')}.`);
+  return [previous, names.map((name) => name.replace(/-(.)/g, (_, letter) => letter.toUpperCase()))].flat();
 }
 
 function parseEmitOptionValue(word: string): Options['emit'] {

@@ -11,7 +11,7 @@ Migrate a cluster in production:
 /** The text that `--help` prints after the list of commands. */
 export const helpFooter = `
 Settings in kp2pcm.yaml take precedence over the defaults above. An existing output directory
-keeps its cluster name, --agents, --addresses and --plain until you set them again.
+keeps all its options, until you give another value or remove them with --unset.
 
 Exit codes:
   0   success

@@ -9,6 +9,7 @@ import {
   listCommandOptions,
   messages,
   type Options,
+  toFlagName,
 } from './command-options.ts';
 import { examples, helpFooter } from './help-texts.ts';
 
@@ -142,6 +143,7 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
   if (command === 'explain') return undefined;
   if (options.recursive && words.length > 2)
     return "too many arguments: 'diff --recursive' compares two directories";
+  if (options.recursive && options.unset) return "'--unset' cannot be used with 'diff --recursive'";
   if (command === 'regenerate' || command === 'survey' || command === 'run' || options.recursive)
     return findUnsupportedOption(command, options);
   if (options.quick && options.events)
@@ -153,6 +155,10 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
   if (command === 'collect') return findUnsupportedOption(command, options);
   if (command !== 'translate' && (output !== undefined || emit !== undefined || check || overwrite))
     return `'-o', '--emit', '--overwrite' and '--check' cannot be used with '${command}'`;
+  const setAndUnset = options.unset?.find((name) => name in options);
+  if (setAndUnset) return `'--unset ${toFlagName(setAndUnset)}' cannot be used with that option itself`;
+  if (options.unset && command !== 'diff' && output === undefined)
+    return "'--unset' needs '-o DIR', the output directory that keeps the option";
   if (check && output === undefined) return "'--check' needs '-o DIR', the directory to check";
   if (overwrite && (check || output === undefined))
     return "'--overwrite' needs '-o DIR', and cannot be used with '--check'";

@@ -79,7 +79,7 @@ export const commandLineFindings = defineMessageTypes({
   notRemembered: `KP458 error: the input files of an output directory are not known
     The first line of kp2pcm.sha256 records the input files and options of an output directory.
     kp2pcm regenerate reads that line, and so does --check if you give no files. The line is missing if kp2pcm
-    0.1.0 wrote the directory, and it lists no files if a configuration came through a pipe.
+    0.1.0 wrote the directory, and it names no file if a configuration came through a pipe.
     Give the files and options on the command line, or write the directory again with -o. With --check,
     run kp2pcm in the same working directory as before, because the recorded paths are relative to it.`,
   bundleDiffers: `KP459 error: the output directory is out of date
@@ -88,10 +88,14 @@ export const commandLineFindings = defineMessageTypes({
     the first two lines of kp2pcm.sha256 record the version and the checksum of its script code,
     and another version may write different scripts and a different plan for the same configuration.
     Otherwise, the configuration, kp2pcm.yaml or an option has changed.`,
-  optionLeftOut: `KP461 warning: an option that was used last time is missing
-    kp2pcm.sha256 records the options with which the output directory was last written. This time one of them was
-    not given, so the files were written without it. That changes the plan, and migrate.sh would apply the change
-    to a running cluster too. To keep the effect of the option, write the directory again with it.`,
+  settingLost: `KP475 error: the output directory would lose a setting
+    An output directory keeps its settings until you change them, because migrate.sh would also remove them from a
+    running cluster. This one was written with a kp2pcm.yaml that is no longer found. Or its plan has a quorum device
+    or a watchdog, and the record of its options in kp2pcm.sha256 is missing or damaged. Nothing was written.
+    Restore the file or give the option again. To remove the setting, use --unset.`,
+  keptOptionConflicts: `KP476 note: an option that the output directory keeps causes the error
+    An output directory keeps the options of its last translation. One of them contradicts the new files, a new option
+    or kp2pcm.yaml. For example, a quorum device does not fit three nodes. Remove the option with --unset.`,
   noPage: `KP460 error: the page cannot be written
     kp2pcm page prints the file kp2pcm.html, which is installed with the program,
     and embeds the given configurations in it.

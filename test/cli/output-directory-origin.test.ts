@@ -80,54 +80,11 @@ describe('the command line that kp2pcm.sha256 records', () => {
     expect((await kp2pcm(['--check', '-o', 'migration', ...names])).exitCode).toBe(0);
   });
 
-  test('is empty for standard input, so --check without input files fails', async () => {
+  test('has no file for standard input, so --check without input files fails', async () => {
     write(pair);
     await kp2pcm(['-o', 'migration', '-'], { stdin: buildSampleKeepalivedConf(100) });
-    expect(readChecksumFileHeader()).toBe(`# kp2pcm ${version}`);
+    expect(readChecksumFileHeader()).toBe(`# kp2pcm ${version} ["--","-"]`);
     expect((await runCheckOnOutputDirectory()).stderr).toContain('error[KP458]');
-  });
-});
-
-describe('an option that was used for the output directory before, and is omitted now,', () => {
-  const check = 'vrrp_script chk_nginx {\nscript "/usr/bin/killall -0 nginx"\ninterval 2\nuser root\n}\n';
-  const tracked = 'track_script {\nchk_nginx\n}\n';
-  const services = {
-    'lb1.conf': check + buildSampleKeepalivedConf(150, tracked),
-    'lb2.conf': check + buildSampleKeepalivedConf(100, tracked),
-  };
-  const writeOutputDirectory = (...words: string[]) => kp2pcm(['-o', 'migration', ...words, ...names]);
-
-  test('gives one KP461 warning that explains the option, also if 0.2.0 wrote the directory', async () => {
-    write(services);
-    await writeOutputDirectory('--manage-services');
-    replaceChecksumFileHeader('# kp2pcm 0.2.0 ["--manage-services","lb1.conf","lb2.conf"]\n');
-    const { exitCode, stderr } = await writeOutputDirectory();
-    expect(exitCode).toBe(0);
-    expect(
-      stderr,
-    ).toContain(`warning[KP461]: 'migration' was last written with --manage-services, but this time without it
-   This changes the plan. The meaning of the option: let Pacemaker run a service if a track script checks it or a notify script starts it.
-   help: to keep the option, write the directory again with --manage-services
-`);
-    expect(readFileSync(path('migration', 'migrate.sh'), 'utf8')).toContain('ocf:kp2pcm:track');
-    expect((await writeOutputDirectory()).stderr).not.toContain('KP461');
-  });
-
-  test.each([
-    ['has no effect on this configuration', ['--manage-services', '--lvs', 'ldirectord', '--vmac=macvlan']],
-    ['only set the default value', ['--quorum', 'ignore']],
-    ['is remembered by the output directory', ['--addresses', 'list']],
-  ])('gives no warning if it %s', async (_what, words) => {
-    write(pair);
-    await writeOutputDirectory(...words);
-    expect((await writeOutputDirectory()).stderr).not.toContain('KP461');
-  });
-
-  test('gives a warning, but an option that only gets another value gives none', async () => {
-    write(pair);
-    await writeOutputDirectory('--quorum', 'stop');
-    expect((await writeOutputDirectory('--quorum', 'freeze')).stderr).not.toContain('KP461');
-    expect((await writeOutputDirectory()).stderr).toContain('with --quorum=freeze, but');
   });
 });
 

@@ -1,9 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
 import { useTemporaryDirectory } from './cli-run.ts';
 
-const { write, kp2pcm, path } = useTemporaryDirectory();
+const { write, kp2pcm } = useTemporaryDirectory();
 
 function translatePair(instance: InstanceOptions, ...words: string[]) {
   const { lb1, lb2 } = renderVrrpPair(instance);
@@ -50,20 +49,6 @@ describe('the warnings in the report', () => {
     expect(stdout).toMatch(/The translation is not exact: 2 unknown\./);
     expect(await readReport(instance)).toBe(stdout);
     expect(await readReport({})).not.toContain('not exact');
-  });
-
-  it('include an option that was dropped, until the plan changes again', async () => {
-    const writeReport = async (instance: InstanceOptions, ...words: string[]): Promise<string> => {
-      await translatePair(instance, '-o', 'out', ...words);
-      return readFileSync(path('out', 'MIGRATION.md'), 'utf8');
-    };
-    await writeReport({}, '--quorum', 'stop');
-    const report = await writeReport({});
-    expect(report).toMatch(/written with --quorum=stop, but this plan without it.* Fix: .*\(KP461\)/);
-    expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
-    expect((await kp2pcm(['regenerate'])).stdout).toContain('1 up to date');
-    expect(await writeReport({})).toBe(report);
-    expect(await writeReport({ lines: 'nopreempt' })).not.toContain('KP461');
   });
 
   it('include the slow move of IPv6 VIPs, which is a cost too', async () => {

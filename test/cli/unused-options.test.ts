@@ -63,7 +63,7 @@ test('--keepalived 2.2 overrides the release that an output directory has record
   write({ 'lb1.conf': renderVrrpInstance() });
   await kp2pcm(['--keepalived', '2.3', '-o', 'out', 'lb1.conf']);
   expect((await kp2pcm(['--check', '--keepalived', '2.2', '-o', 'out'])).exitCode).toBe(1);
-  expect((await kp2pcm(['--keepalived', '2.2', '-o', 'out', 'lb1.conf'])).stderr).not.toContain('KP461');
+  expect((await kp2pcm(['--keepalived', '2.2', '-o', 'out', 'lb1.conf'])).exitCode).toBe(0);
   expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
   expect((await kp2pcm(['page', '--keepalived', '2.2', 'lb1.conf'])).stdout).toContain('"options":{}');
 });

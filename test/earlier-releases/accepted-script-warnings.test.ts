@@ -85,11 +85,6 @@ it.each([
     'chk becomes the service nfs-server, whose name is taken from the process',
     'chk becomes the service nfsd, whose name is taken from the process',
   ],
-  [
-    'KP461',
-    "'out' was last written with --plain, but this time without it",
-    "'out' was written with --plain before, and now without it",
-  ],
 ])('%s "%s" also has the earlier wording "%s"', (code, now, earlier) => {
   expect(listWordingsOfWarning(code, now)).toContain(earlier);
 });

@@ -53,12 +53,12 @@ describe('the files in the page give the plan of the command', () => {
   });
 });
 
-it('the page of an output directory has its files, with what only its plan remembers', async () => {
+it('the page of an output directory has its files, with the options that it has kept', async () => {
   writePair('');
   await kp2pcm(['--cluster-name', 'web', '--quorum', 'stop', '-o', 'out', 'lb1', 'lb2']);
   await kp2pcm(['--fencing', 'none', '-o', 'out', 'lb1', 'lb2']);
   const { plan, stderr } = await openPage('out');
-  expect(plan.warnings?.map(({ code }) => code)).toEqual(['KP461']);
+  expect(plan.cluster.name).toBe('web');
   for (const { name, text } of emitArtefacts(plan))
     expect(text).toBe(readFileSync(path('out', name), 'utf8'));
   expect(stderr).not.toContain('KP670');

@@ -7,17 +7,21 @@ import { renderMarkdown, renderText } from '../../diff/render.ts';
 import { emitArtefacts } from '../../emit/artefacts.ts';
 import { thisBuild } from '../../emit/build-identity.ts';
 import type { NodeInput } from '../../keepalived/node-input.ts';
-import { escapeToSingleLine, formatTerminalSafeJson, quoteText } from '../../shell/quote-text.ts';
+import { formatTerminalSafeJson } from '../../shell/quote-text.ts';
+import type { Options } from '../command-options.ts';
 import { listDirectory, statIfExists } from '../input/disk-file-tree.ts';
 import { findCollectedNodeName, findKeepalivedConf, parseFileArgumentsIntoNodes } from '../input/inputs.ts';
 import { type TranslationRequest, translateFiles } from '../input/translate-files.ts';
-import { formatCommandLineArguments } from '../output-directory/output-directory-origin.ts';
+import {
+  describeKeptOptions,
+  readKeptArguments,
+  reportConflictingOptions,
+} from '../output-directory/kept-options.ts';
 import { omitOwnRunbook } from '../output-directory/own-runbook.ts';
 import {
-  isAskingForServices,
+  compareWithRecordedCommand,
   readOutputDirectoryOrReportError,
 } from '../output-directory/read-output-directory.ts';
-import { readOptionsForOtherFiles } from '../output-directory/recorded-translation.ts';
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from '../session.ts';
 
 /** Runs `kp2pcm diff OLD NEW`. */
@@ -33,19 +37,20 @@ export async function runDiff(session: Session): Promise<CommandResult> {
   const after =
     others.length > 1 ? { word: others.join(' '), files: others } : findFilesToCompare(others[0] ?? '', cwd);
   const [stored, given] = before.files.length === 0 ? [before, after] : [after, before];
-  const recorded =
-    stored.files.length === 0 && given.files.length > 0
-      ? await readOptionsForOtherFiles(resolve(cwd, stored.word), given.files, session)
-      : {};
-  const result = await compareSides(before, after, {
-    ...session,
-    options: { ...recorded, ...session.options },
-  });
-  const flags = formatCommandLineArguments([], recorded, cwd).map(quoteText).join(' ');
-  const remark = escapeToSingleLine(
-    `The files were translated with the options that '${stored.word}' records: ${flags}`,
-  );
-  return flags === '' ? result : { ...result, remark: `${remark}\n` };
+  if (stored.files.length > 0 || given.files.length === 0)
+    return session.options.unset
+      ? failWithUsageError(commandLineFindings.wrongUse, {
+          summary: "'--unset' needs an output directory on one side, and configurations on the other",
+          help: 'for example: kp2pcm diff --unset quorum-device migration/ lb1/ lb2/',
+        })
+      : compareSides(before, after, session);
+  const { words, options: kept } = await readKeptArguments(resolve(cwd, stored.word), given.files, session);
+  const request = { ...session, options: { ...kept, ...session.options } };
+  const named = { ...given, files: words, kept };
+  const result = await (given === after
+    ? compareSides(before, named, request)
+    : compareSides(named, after, request));
+  return { ...result, remark: describeKeptOptions(kept, stored.word, cwd) };
 }
 
 async function compareSides(before: DiffSide, after: DiffSide, session: Session): Promise<CommandResult> {
@@ -82,7 +87,7 @@ async function compareSides(before: DiffSide, after: DiffSide, session: Session)
     words: after.files,
     onlyName,
     earlierPlan: first.plan,
-    asksForServices: before.files.length === 0 && isAskingForServices(session, resolve(cwd, old)),
+    ...(before.files.length === 0 && compareWithRecordedCommand(session, resolve(cwd, old))),
   });
   if ('exitCode' in second) return second;
   const omitRunbookOf = (otherSide: string, compared: Compared): Compared => ({
@@ -125,6 +130,8 @@ interface DiffSide {
    * kp2pcm generated earlier, because nothing needs translating then.
    */
   readonly files: readonly string[];
+  /** The options that these files get from the output directory on the other side. */
+  readonly kept?: Options;
   /** The reason why this argument of `diff` cannot be compared, if there is one. */
   readonly problem?: string;
 }
@@ -200,6 +207,7 @@ async function loadPlanAndFilesToCompare(
   const summary = `'${word}' cannot be translated, so there is nothing to compare`;
   const diagnostics = [
     ...(translated.diagnostics ?? []),
+    ...(await reportConflictingOptions(side.kept ?? {}, request)),
     report(commandLineFindings.notComparable, { summary }),
   ];
   return { ...translated, diagnostics };

@@ -1,12 +1,16 @@
 import { posix, resolve } from 'node:path';
-import { hasErrors } from '../../../grammar/source/diagnostic.ts';
+import { type Diagnostic, hasErrors } from '../../../grammar/source/diagnostic.ts';
 import type { ShownSource } from '../../keepalived/shown-source.ts';
 import { translateGiven } from '../../pipeline/check-and-translate.ts';
 import type { TranslateInput, Translation } from '../../pipeline/input-and-result.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { addWarningsToPlan } from '../../plan/warnings.ts';
 import { omitDefaultSeries } from '../command-options.ts';
-import { keepWarningsAboutDroppedOptions } from '../output-directory/dropped-options.ts';
+import {
+  applyUnsetToEarlierPlan,
+  reportLostCompanion,
+  reportLostProtection,
+} from '../output-directory/earlier-settings.ts';
 import { type CommandResult, exitCodes, type Session } from '../session.ts';
 import { type CommandLineFile, createDiskFileTree, statIfExists, toRelativePath } from './disk-file-tree.ts';
 import { parseFileArgumentsIntoNodes, readCompanionFile, reportMisnamedOrMisplacedYaml } from './inputs.ts';
@@ -22,6 +26,8 @@ export interface TranslationRequest extends Session {
   readonly aliases?: ReadonlyMap<string, string>;
   /** The plan from a previous translation, which may already be running on the cluster. See `TranslateOptions`. */
   readonly earlierPlan?: Plan | undefined;
+  /** Set if that plan comes from an output directory. Tells whether the directory has recorded its options. */
+  readonly earlierRecord?: 'usable' | 'lost';
   /** True if the user has added --manage-services since that plan. This has the effect of --upgrade-services. */
   readonly asksForServices?: boolean;
 }
@@ -66,7 +72,7 @@ export async function openInputFiles(request: TranslationRequest): Promise<Opene
     const file = absoluteIncludes === 'own-tree' ? files.get(path) : undefined;
     return file === undefined ? [] : [posix.dirname(file)];
   });
-  const { companion, ...options } = omitDefaultSeries(givenOptions);
+  const { companion, unset: _, ...options } = omitDefaultSeries(givenOptions);
   // A name in angle brackets, such as <stdin>, stands for a pipe and has no path.
   const pathOf = (file: string): string =>
     file.startsWith('<') || posix.isAbsolute(file)
@@ -80,7 +86,7 @@ export async function openInputFiles(request: TranslationRequest): Promise<Opene
         ...options,
         ...(givenOptions.keepalived && { ignoreReleaseInFacts: true }),
         ...(companion === false && { ignoresCompanion: true }),
-        ...(earlierPlan && { earlierPlan }),
+        ...(earlierPlan && applyUnsetToEarlierPlan(earlierPlan, givenOptions)),
         ...(request.asksForServices && { upgradeServices: true }),
       },
     },
@@ -101,14 +107,11 @@ export async function translateFiles(request: TranslationRequest): Promise<Trans
     companionOption === undefined ? reportMisnamedOrMisplacedYaml(configurations, root, seenFrom) : [];
   const read = await readCompanionFile(request, root);
   const translation = translateGiven(input, { read, bystander });
+  const losses = reportLostSettings(request, translation.plan, read !== undefined);
+  if (losses.length > 0) return { exitCode: exitCodes.wrongUse, diagnostics: losses };
   const { elections = [], sources } = translation;
   // The plan must not depend on the working directory, so it names an ignored file as seen from the input files.
-  const plan =
-    translation.plan &&
-    keepWarningsAboutDroppedOptions(
-      addWarningsToPlan(translation.plan, warnOfIgnoredYaml(root)),
-      request.earlierPlan,
-    );
+  const plan = translation.plan && addWarningsToPlan(translation.plan, warnOfIgnoredYaml(root));
   const diagnostics = [...translation.diagnostics, ...warnOfIgnoredYaml(cwd)];
   const pathOf = (file: string) =>
     file === read?.name ? toRelativePath(cwd, read.path) : inputFiles.pathOf(file);
@@ -120,4 +123,17 @@ export async function translateFiles(request: TranslationRequest): Promise<Trans
         sources,
         pathOf,
       };
+}
+
+function reportLostSettings(
+  request: TranslationRequest,
+  plan: Plan | undefined,
+  hasCompanion: boolean,
+): Diagnostic[] {
+  const { earlierPlan, earlierRecord, options } = request;
+  if (!earlierPlan || !earlierRecord) return [];
+  const messages = reportLostCompanion(earlierPlan, request, hasCompanion);
+  return messages.length === 0 && plan && earlierRecord === 'lost'
+    ? reportLostProtection(earlierPlan, plan, options)
+    : messages;
 }

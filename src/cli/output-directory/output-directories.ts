@@ -12,7 +12,7 @@ import { isUnreadableDirectory, listSubdirectories, statIfExists } from '../inpu
 import { splitNodeArgument } from '../input/inputs.ts';
 import { translateFiles } from '../input/translate-files.ts';
 import { type CommandResult, failWithUsageError, type Session } from '../session.ts';
-import { readRecordedArguments } from './output-directory-origin.ts';
+import { changeRecordedCommand, readRecordedArguments } from './output-directory-origin.ts';
 import { loadPreviousPlanIntoSession } from './read-output-directory.ts';
 import { hasKp2pcmPlanFile } from './write-output-directory.ts';
 
@@ -115,8 +115,10 @@ export async function findCommandThatWroteOutputDirectory(
   const candidates = distinctDirectories.map((cwd) => ({
     ...session,
     io: { ...session.io, cwd },
-    words: recordedArguments.words,
-    options: { ...recordedArguments.options, ...session.options, output: formatRelativePath(cwd, directory) },
+    ...changeRecordedCommand(recordedArguments, {
+      ...session.options,
+      output: formatRelativePath(cwd, directory),
+    }),
   }));
   if (candidates.length === 0)
     return failWithUsageError(commandLineFindings.notRemembered, {
@@ -157,7 +159,8 @@ async function guessWhichCommandsWroteOutputDirectory(
     getResourceLookupTables(plan).addresses.map(({ address }) => address);
   const matchingCandidates: Session[] = [];
   for (const candidate of translationCommands) {
-    const request = loadPreviousPlanIntoSession(candidate, outputDirectory);
+    // The files of another cluster may lack the kp2pcm.yaml of this one, which must not count as an error here.
+    const { earlierRecord: _, ...request } = loadPreviousPlanIntoSession(candidate, outputDirectory);
     const translated = await translateFiles(request);
     const storedVips = new Set(request.earlierPlan ? listVips(request.earlierPlan) : []);
     // Assume that a command wrote the output directory if its input has errors now, because no VIPs can be compared.

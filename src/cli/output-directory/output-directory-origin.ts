@@ -10,11 +10,10 @@ import { isFirstPageOf, planPageName } from '../../emit/scripts/plan-page.ts';
 import { checksumsName } from '../../emit/scripts/scripts.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { quoteText } from '../../shell/quote-text.ts';
-import type { Options } from '../command-options.ts';
+import { type Options, toFlagName } from '../command-options.ts';
 import { tryReadOrUndefined } from '../if-readable.ts';
 import { detectBadEncodingOrMergeConflict, readNormalizedText } from '../input/disk-file-tree.ts';
 import { shellPipe, splitNodeArgument } from '../input/inputs.ts';
-import { type TranslationRequest, translateFiles } from '../input/translate-files.ts';
 import { parseArguments } from '../parse-arguments.ts';
 import { type CommandResult, failWithUsageError, type Session } from '../session.ts';
 import { findFilesFailingChecksum } from './write-output-directory.ts';
@@ -22,6 +21,7 @@ import { findFilesFailingChecksum } from './write-output-directory.ts';
 /** The options that are not recorded in an output directory, because they do not affect the generated files. */
 export const unrecordedOptions: ReadonlySet<string> = new Set<keyof Options>([
   'output',
+  'unset',
   'overwrite',
   'check',
   'emit',
@@ -33,13 +33,37 @@ export const unrecordedOptions: ReadonlySet<string> = new Set<keyof Options>([
   'color',
 ]);
 
-/**
- * Returns the command line arguments to record in an output directory, so that `kp2pcm regenerate` can write it again.
- * Returns undefined if an input file came through a pipe.
- */
-export function getCliArgumentsForRegeneration({ words, options, io }: Session): string[] | undefined {
-  const hasPipedInput = words.map(splitNodeArgument).some(({ file }) => file === '-' || shellPipe.test(file));
-  return hasPipedInput ? undefined : formatCommandLineArguments(words, options, io.cwd);
+/** Returns the command line arguments to record in an output directory. Any pipe is recorded as standard input. */
+export function getCliArgumentsForRegeneration({ words, options, io }: Session): string[] {
+  const files = words.map((word) => {
+    const { file } = splitNodeArgument(word);
+    return shellPipe.test(file) ? `${word.slice(0, -file.length)}-` : word;
+  });
+  return formatCommandLineArguments(files, options, io.cwd);
+}
+
+/** Returns the recorded options that the command line neither sets nor unsets. */
+export function selectKeptOptions(recorded: Options, given: Options): Options {
+  const replaced = [
+    ...Object.keys(given),
+    ...(given.unset ?? []),
+    // --addresses can select the fast profile, so it gives way to the standard one, and the reverse.
+    ...(given.agents === 'standard' || given.unset?.includes('agents') ? ['addresses'] : []),
+    ...(given.addresses && recorded.agents === 'standard' ? ['agents'] : []),
+  ];
+  return Object.fromEntries(Object.entries(recorded).filter(([name]) => !replaced.includes(name)));
+}
+
+/** Returns the recorded command with the changes that the command line makes to it. */
+export function changeRecordedCommand(
+  { words, options }: Pick<Session, 'words' | 'options'>,
+  given: Options,
+): Pick<Session, 'words' | 'options'> {
+  const removeName = (word: string): string => splitNodeArgument(word).file;
+  return {
+    words: given.unset?.includes('nodes') ? words.map(removeName) : words,
+    options: { ...selectKeptOptions(options, given), ...given },
+  };
 }
 
 export function formatCommandLineArguments(
@@ -49,7 +73,7 @@ export function formatCommandLineArguments(
 ): string[] {
   const flags = Object.entries(options).flatMap(([name, value]) => {
     if (unrecordedOptions.has(name) || value === undefined) return [];
-    const flag = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+    const flag = toFlagName(name);
     if (typeof value === 'boolean') return [value ? `--${flag}` : `--no-${flag}`];
     return [`--${flag}=${name === 'companion' ? toRelativePath(value, cwd) : value}`];
   });
@@ -92,7 +116,7 @@ export function readRecordedKp2pcmVersion(directory: string): BuildIdentity | un
  * Returns the input files and options of the kp2pcm command that wrote an output directory.
  * @param displayName The name of the directory in error messages.
  */
-export function readRecordedArguments(
+export function readRecordedCommand(
   directory: string,
   displayName: string,
 ): ReturnType<typeof parseRecordedArguments> {
@@ -105,6 +129,17 @@ export function readRecordedArguments(
   const found = parseRecordedArguments(given);
   return 'problem' in found
     ? { problem: `the first line of ${checksumsName} in '${displayName}' cannot be used: ${found.problem}` }
+    : found;
+}
+
+/** Returns the recorded command if it can be repeated, which is not so if an input file came through a pipe. */
+export function readRecordedArguments(
+  directory: string,
+  displayName: string,
+): ReturnType<typeof parseRecordedArguments> {
+  const found = readRecordedCommand(directory, displayName);
+  return 'words' in found && found.words.some((word) => splitNodeArgument(word).file === '-')
+    ? { problem: `${checksumsName} in '${displayName}' does not record the input files` }
     : found;
 }
 
@@ -130,7 +165,7 @@ export function loadCliArgumentsFromOutputDirectory(
       `'${output}' was written from ${missing}, which is not in the working directory`,
       'run kp2pcm in the same working directory as before, or name the files',
     );
-  return { ...session, words: found.words, options: { ...found.options, ...session.options } };
+  return { ...session, ...changeRecordedCommand(found, session.options) };
 }
 
 /**
@@ -155,32 +190,6 @@ function parseRecordedArguments(
   return forbiddenOption === undefined
     ? invocation
     : { problem: `'--${forbiddenOption}' is not allowed in that line` };
-}
-
-/**
- * Returns each option that was used for the previous output directory but is not given this time, such as
- * `--quorum=stop`. An option counts only if leaving it out changes the migration plan.
- */
-export async function findOptionsDroppedSinceLastRun(
-  plan: Plan,
-  directory: string,
-  session: TranslationRequest,
-): Promise<string[]> {
-  const found = parseRecordedArguments(readHeaderOfChecksumFile(directory).given ?? '');
-  if ('problem' in found) return [];
-  const flags: string[] = [];
-  for (const [name, value] of Object.entries(found.options)) {
-    if (session.options[name as keyof Options] !== undefined) continue;
-    const translationWithOption = await translateFiles({
-      ...session,
-      options: { ...session.options, [name]: value },
-    });
-    if ('exitCode' in translationWithOption || comparePlans(translationWithOption.plan, plan).length === 0)
-      continue;
-    const [flag = ''] = formatCommandLineArguments([], { [name]: value }, session.io.cwd);
-    flags.push(flag);
-  }
-  return flags;
 }
 
 /**

@@ -11,7 +11,7 @@ import { tryReadOrUndefined } from '../if-readable.ts';
 import { detectBadEncodingOrMergeConflict, readNormalizedText } from '../input/disk-file-tree.ts';
 import type { TranslationRequest } from '../input/translate-files.ts';
 import { type CommandResult, failWithUsageError, type Session } from '../session.ts';
-import { readRecordedArguments, readRecordedKp2pcmVersion } from './output-directory-origin.ts';
+import { readRecordedCommand, readRecordedKp2pcmVersion } from './output-directory-origin.ts';
 import { hasOwnRunbook } from './own-runbook.ts';
 import { statIfExists } from './stat-if-exists.ts';
 import { findFilesFailingChecksum } from './write-output-directory.ts';
@@ -22,14 +22,20 @@ import { findFilesFailingChecksum } from './write-output-directory.ts';
  */
 export function loadPreviousPlanIntoSession(session: Session, directory: string): TranslationRequest {
   const earlierPlan = tryReadOrUndefined(() => readOutputDirectory(directory).plan);
-  return { ...session, earlierPlan, asksForServices: isAskingForServices(session, directory) };
+  return { ...session, earlierPlan, ...compareWithRecordedCommand(session, directory) };
 }
 
-/** True if the command has --manage-services, and the one that wrote the output directory had not. */
-export function isAskingForServices({ options }: Session, directory: string): boolean {
-  if (!options.manageServices) return false;
-  const recorded = readRecordedArguments(directory, directory);
-  return 'options' in recorded && !recorded.options.manageServices;
+/** Returns what a translation must know about the command that wrote an output directory. */
+export function compareWithRecordedCommand(
+  { options }: Session,
+  directory: string,
+): Pick<TranslationRequest, 'asksForServices' | 'earlierRecord'> {
+  const recorded = readRecordedCommand(directory, directory);
+  if ('problem' in recorded) return { earlierRecord: 'lost' };
+  return {
+    earlierRecord: 'usable',
+    asksForServices: options.manageServices === true && !recorded.options.manageServices,
+  };
 }
 
 /** Reads an output directory that the command line names, or returns a usage error if it cannot be read. */

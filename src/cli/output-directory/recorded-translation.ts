@@ -5,11 +5,10 @@ import { unusedInputFindings } from '../../diagnostics/unused-input-findings.ts'
 import type { Plan } from '../../plan/plan.ts';
 import { quoteText } from '../../shell/quote-text.ts';
 import type { Options } from '../command-options.ts';
-import { findKeepalivedConf, splitNodeArgument } from '../input/inputs.ts';
+import { findKeepalivedConf } from '../input/inputs.ts';
 import { type TranslatedFiles, translateFiles } from '../input/translate-files.ts';
 import type { CommandResult, Session } from '../session.ts';
 import { findCommandThatWroteOutputDirectory, formatRelativePath } from './output-directories.ts';
-import { readRecordedArguments } from './output-directory-origin.ts';
 import { loadPreviousPlanIntoSession, readOutputDirectoryOrReportError } from './read-output-directory.ts';
 import { hasSamePlan } from './stored-plan.ts';
 import { hasKp2pcmPlanFile } from './write-output-directory.ts';
@@ -56,30 +55,4 @@ export async function translateFilesOrOutputDirectory(
 
 function resolveCompanion(options: Options, cwd: string): Options {
   return options.companion ? { ...options, companion: resolve(cwd, options.companion) } : options;
-}
-
-/**
- * Returns the options of an output directory that apply to other files of its cluster, without those that the command
- * line sets itself. A directory of kp2pcm 0.1.0, or one that was written from a pipe, has none.
- */
-export async function readOptionsForOtherFiles(
-  directory: string,
-  files: readonly string[],
-  session: Session,
-): Promise<Options> {
-  const recorded = readRecordedArguments(directory, directory);
-  if ('problem' in recorded) return {};
-  const isSharedFile = files.length === 1 && splitNodeArgument(files[0] ?? '').name === undefined;
-  const replaced = [
-    ...Object.keys(session.options),
-    ...(isSharedFile ? [] : ['nodes']),
-    // --addresses can select the profile, so either of these options could contradict the other.
-    ...(session.options.agents || session.options.addresses ? ['agents', 'addresses'] : []),
-  ];
-  const options: Options = Object.fromEntries(
-    Object.entries(recorded.options).filter(([name]) => !replaced.includes(name)),
-  );
-  if (!options.companion) return options;
-  const command = await findCommandThatWroteOutputDirectory(directory, session);
-  return resolveCompanion(options, ('exitCode' in command ? session : command).io.cwd);
 }

@@ -20,9 +20,12 @@ import type { Plan } from '../../plan/plan.ts';
 import { renderOutputComparison } from '../diff/diff-command.ts';
 import { openInputFiles, type TranslationRequest, translateFiles } from '../input/translate-files.ts';
 import { reportNodeAsOutputDirectory } from '../input/wrong-arguments.ts';
-import { addDroppedOptionsToPlan, reportDroppedOption } from '../output-directory/dropped-options.ts';
 import {
-  findOptionsDroppedSinceLastRun,
+  describeKeptOptions,
+  readKeptArguments,
+  reportConflictingOptions,
+} from '../output-directory/kept-options.ts';
+import {
   getCliArgumentsForRegeneration,
   loadCliArgumentsFromOutputDirectory,
   reportChangedModes,
@@ -65,10 +68,10 @@ export async function runTranslateCommand(originalSession: Session): Promise<Com
     });
   const wrongOutput = directory === undefined || check ? undefined : reportNodeAsOutputDirectory(session);
   if (wrongOutput) return { exitCode: exitCodes.wrongUse, diagnostics: [wrongOutput] };
-  const request = directory === undefined ? session : loadPreviousPlanIntoSession(session, directory);
-  const produceOutput =
-    directory === undefined ? printOneGeneratedFile : check ? checkOutputDirectory : replaceOutputDirectory;
-  const result = await translateFilesThenPrintOrWriteResult(request, produceOutput);
+  const result =
+    directory === undefined
+      ? await translateFilesThenPrintOrWriteResult(session, printOneGeneratedFile)
+      : await translateForOutputDirectory(session, directory);
   // Hide the messages on which the user does not have to act, unless they may explain why --strict or --fail-on fails.
   // GitHub shows only ten notices, so it gets no accepted warnings either. JSON and SARIF always get all messages.
   const { diagnostics: format = 'human', strict, failOn } = originalSession.options;
@@ -76,6 +79,27 @@ export async function runTranslateCommand(originalSession: Session): Promise<Com
   const isShown = (message: Diagnostic): boolean =>
     message.isMinor ? failOn === message.severity : format === 'human' || !isAccepted(message);
   return { ...result, diagnostics: result.diagnostics?.filter(isShown) ?? [] };
+}
+
+/** Writes or checks an output directory, with the options that it keeps. */
+async function translateForOutputDirectory(session: Session, directory: string): Promise<CommandResult> {
+  const { output = '', check } = session.options;
+  const { words, options: kept } = await readKeptArguments(directory, session.words, session);
+  const request = loadPreviousPlanIntoSession(
+    { ...session, words, options: { ...kept, ...session.options } },
+    directory,
+  );
+  const result = await translateFilesThenPrintOrWriteResult(
+    request,
+    check ? checkOutputDirectory : replaceOutputDirectory,
+  );
+  const conflicts =
+    result.exitCode === exitCodes.notTranslatable ? await reportConflictingOptions(kept, request) : [];
+  return {
+    ...result,
+    diagnostics: [...(result.diagnostics ?? []), ...conflicts],
+    remark: describeKeptOptions(kept, output, session.io.cwd) + (result.remark ?? ''),
+  };
 }
 
 /**
@@ -179,11 +203,7 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
   const { options, io } = session;
   const { output = '', overwrite, pcs } = options;
   const directory = resolve(io.cwd, output);
-  const droppedOptions = await findOptionsDroppedSinceLastRun(plan, directory, session);
-  const artefacts = omitOwnRunbook(
-    directory,
-    emitArtefacts(addDroppedOptionsToPlan(plan, droppedOptions), undefined, pcs),
-  );
+  const artefacts = omitOwnRunbook(directory, emitArtefacts(plan, undefined, pcs));
   const write = () =>
     writeOutputDirectory(directory, artefacts, {
       overwrite,
@@ -201,10 +221,7 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
       const remark = `Written to ${output}: ${names}\n${describeOwnRunbook(directory)}${formatDirectiveCounts(plan)}\n${verdict}`;
       return {
         exitCode: exitCodes.done,
-        diagnostics: [
-          ...result.copies.map(reportBackupOfReplacedFile),
-          ...droppedOptions.map((flag) => reportDroppedOption(flag, output)),
-        ],
+        diagnostics: result.copies.map(reportBackupOfReplacedFile),
         remark,
       };
     }

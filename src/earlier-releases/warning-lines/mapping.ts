@@ -21,9 +21,4 @@ export const mappingRewordings: readonly Rewording[] = [
   },
   { code: 'KP366', now: ' VIPs of ', earlier: ' addresses of ' },
   { code: 'KP391', now: ' the cloud address of ', earlier: ' the cloud’s address of ' },
-  {
-    code: 'KP461',
-    now: ' was last written with {options}, but this time without it',
-    earlier: ' was written with {options} before, and now without it',
-  },
 ];
