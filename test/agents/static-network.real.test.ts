@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { generateStaticNetworkScript } from '../../src/mapping/network/static-network.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { parseKeepalivedConf } from '../keepalived/understand-text.ts';
@@ -71,6 +71,8 @@ function listAddressesExceptVip(): string[] {
   return lines.filter((line) => line !== '' && !line.includes(' 192.0.2.10/24 ')).sort();
 }
 
+const listEntries = () => [listAddressesExceptVip(), host.listRoutesAndRules()];
+
 describe('the script for static addresses, routes and rules', () => {
   const script = generateStaticNetworkScript(parseKeepalivedConf(configuration).value) ?? '';
 
@@ -97,7 +99,7 @@ describe('the script for static addresses, routes and rules', () => {
         staticRoutes: hostile,
       }) ?? '';
     const PATH = `${folder}:${process.env['PATH']}`;
-    execFileSync('/bin/sh', ['-s', 'start'], { input: content, env: { PATH } });
+    execFileSync('bash', ['-s', 'start'], { input: content, env: { PATH, RUNTIME_DIRECTORY: folder } });
     expect(readFileSync(words, 'utf8')).toContain(
       ['table', text, 'via', '192.0.2.254', 'dev', text, ''].join('\0'),
     );
@@ -110,32 +112,80 @@ describe('the script for static addresses, routes and rules', () => {
   });
 
   it.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
-    'adds the same entries as Keepalived, and removes them at its stop',
+    'adds the same entries as Keepalived, and none twice',
     async () => {
       const path = join(host.folder, 'static');
       writeFileSync(path, script);
       chmodSync(path, 0o755);
-      const before = [listAddressesExceptVip(), host.listRoutesAndRules()];
+      const before = listEntries();
       await host.startKeepalived(configuration);
-      const withDaemon = [listAddressesExceptVip(), host.listRoutesAndRules()];
+      const withDaemon = listEntries();
       await host.stopKeepalived();
       // Delete the address with a peer by hand, because Keepalived 2.2.7 fails to remove it when it stops.
       host.run('ip address del 198.18.9.104 peer 198.18.9.105/32 dev eth0'.split(' '));
-      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(before);
+      expect(listEntries()).toEqual(before);
       expect(withDaemon).not.toEqual(before);
-      expect(host.run([path, 'start'])).toMatchObject({ status: 0, log: '' });
-      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(withDaemon);
-      expect(host.run([path, 'start']).status).toBe(0);
-      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(withDaemon);
-      expect(host.run([path, 'stop'])).toMatchObject({ status: 0, log: '' });
-      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(before);
-      // Simulate the cutover to Pacemaker by killing Keepalived. The static addresses and routes must remain, and the
-      // script must start successfully although they already exist.
-      await host.startKeepalived(configuration);
-      await host.killKeepalived();
-      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(withDaemon);
-      expect(host.run([path, 'start']).status).toBe(0);
-      expect([listAddressesExceptVip(), host.listRoutesAndRules()]).toEqual(withDaemon);
+      const start = () => host.run([path, 'start'], { RUNTIME_DIRECTORY: host.folder });
+      for (const _ of ['missing', 'present']) {
+        expect(start()).toMatchObject({ status: 0, log: '' });
+        expect(listEntries()).toEqual(withDaemon);
+      }
     },
   );
 });
+
+describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))('a lost static entry', () => {
+  const text = configuration.replace(/^static_ipaddress.*?(?=^vrrp_instance)/ms, () =>
+    [
+      'static_ipaddress {\n198.18.0.1/24 dev eth1\n2001:db8:5::1/64 dev eth1\n198.18.1.1/24 dev eth1 no_track\n}',
+      'static_routes {\n198.51.100.0/24 via 198.18.0.2 dev eth1\n}',
+      'static_rules {\nfrom 198.18.0.1 table 100 preference 50\n}\n',
+    ].join('\n'),
+  );
+  const events = [
+    ['link set eth1 down', 'link set eth1 up'],
+    ['rule del preference 50'],
+    // Keepalived 2.2.7 does not restore this route.
+    ['route del 198.51.100.0/24'],
+    [
+      'address del 198.18.1.1/24 dev eth1',
+      'address del 198.18.0.1/24 dev eth1',
+      'link set eth1 down',
+      'link set eth1 up',
+    ],
+  ];
+
+  it.each(['Keepalived', 'the script'])('is restored by %s, unless it has no_track', async (keeper) => {
+    host.close();
+    host = await RoutingHost.open();
+    if (keeper === 'Keepalived') await host.startKeepalived(text);
+    else onTestFinished(watchInBackground(text));
+    const read = () =>
+      `${listEntries()}`
+        .match(/198\.18\.\d\.1|198\.51\.100|2001:db8:5::1/g)
+        ?.sort()
+        .join(' ');
+    await expect
+      .poll(read, { timeout: 5000 })
+      .toBe('198.18.0.1 198.18.0.1 198.18.1.1 198.51.100 2001:db8:5::1');
+    for (const commands of events) {
+      if (keeper === 'Keepalived' && commands[0]?.startsWith('route')) continue;
+      host.runIpCommands(commands);
+      const untracked = commands === events.at(-1) ? '' : '198.18.1.1 ';
+      await expect
+        .poll(read, { timeout: 5000, message: `${commands}` })
+        .toBe(`198.18.0.1 198.18.0.1 ${untracked}198.51.100 2001:db8:5::1`);
+    }
+  });
+});
+
+/** Starts the script as its unit does, and returns a function that stops it. */
+function watchInBackground(text: string): () => void {
+  const path = join(host.folder, 'static');
+  writeFileSync(path, generateStaticNetworkScript(parseKeepalivedConf(text).value) ?? '');
+  const { output } = host.run(['bash', '-c', 'setsid bash "$0" watch &>/dev/null & echo $!', path], {
+    RUNTIME_DIRECTORY: host.folder,
+  });
+  expect(output).toMatch(/^\d+\n$/);
+  return () => void process.kill(-Number(output));
+}

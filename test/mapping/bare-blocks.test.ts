@@ -17,10 +17,20 @@ it.each([...blocks, 'linkbeat_interfaces'])(
   },
 );
 
-it('an empty static_rules block is not cited in the manual step for static_routes', () => {
+it('static routes are equivalent and need no manual step, also beside an empty static_rules block', () => {
   const full = 'static_routes {\n198.51.100.0/24 via 10.0.0.1 dev eth0\n}\n';
   const { lb1, lb2 } = renderVrrpPair();
   const { plan } = translateNodes({ lb1: `static_rules {\n}\n${full}${lb1}`, lb2 });
-  const lines = plan?.manualSteps.filter(({ title }) => title.includes('static')).flatMap(({ from }) => from);
-  expect(lines?.map(({ line }) => line)).toEqual([3, 4]);
+  const fates = plan?.fates.filter(({ path }) => path.startsWith('static_')).map(({ fate }) => fate);
+  expect(fates).toEqual(['not-needed', 'equivalent', 'equivalent']);
+  expect(plan?.manualSteps).toEqual(translateNodes({ lb1, lb2 }).plan?.manualSteps);
+});
+
+it('--plain refuses static entries', () => {
+  const before = 'static_rules {\nfrom 10.0.0.0/8 table 7 preference 9\n}\n';
+  const { plan, diagnostics } = translateNodes(renderVrrpPair({ before }), { plain: true });
+  expect(plan).toBeUndefined();
+  expect(diagnostics.map(({ summary }) => summary)).toContain(
+    '--plain cannot migrate static addresses, routes or rules',
+  );
 });

@@ -115,7 +115,7 @@ describe('the table of default outcomes', () => {
     [['vrrp_instance', 'skip_check_adv_addr'], 'not-needed', 'adverts'],
     [['vrrp_instance', 'preempt_delay'], 'equivalent', 'waited'],
     [['net_namespace'], 'manual', 'namespace'],
-    [['static_routes'], 'manual', 'restarts'],
+    [['static_routes'], 'equivalent', 'at boot'],
     [['virtual_server'], 'exact', 'IPVS'],
     [['bfd_instance', 'min_rx'], 'approximate', 'BFD'],
     [['global_defs', 'vrrp_priority'], 'not-needed', 'Corosync'],

@@ -4,6 +4,7 @@ import { convertLineAndColumnToRange } from '../../mapping/contribution.ts';
 import { pacemakerFindings } from '../../mapping/findings.ts';
 import { getResourceLookupTables, profileOf } from '../../plan/contents.ts';
 import type { Origin, Plan } from '../../plan/plan.ts';
+import { hasStaticEntries } from '../../plan/static-network.ts';
 
 interface UnsupportedFeature {
   readonly what: string;
@@ -150,7 +151,18 @@ function findUnsupportedSettings(plan: Plan): UnsupportedFeature[] {
       'Only the full script takes the password from the nodes, and keeps it out of the generated files.',
     origin: { from: [from] },
   }));
-  return [...settings, ...overwrittenFiles, ...secrets, ...(plan.cluster.watchdog ? [watchdog] : [])];
+  const staticEntries = {
+    what: 'static addresses, routes or rules',
+    reason: 'Only the full scripts hand them over to the unit that restores them after a boot.',
+    origin: { from: plan.fates.filter(({ path }) => path.startsWith('static_')) },
+  };
+  return [
+    ...settings,
+    ...overwrittenFiles,
+    ...secrets,
+    ...(hasStaticEntries(plan) ? [staticEntries] : []),
+    ...(plan.cluster.watchdog ? [watchdog] : []),
+  ];
 }
 
 function findChecksThatNeedKeepalivedRunning(diagnostics: readonly Diagnostic[]): UnsupportedFeature[] {

@@ -3,6 +3,7 @@
 
 import { changesMacAddress, getResourceLookupTables, profileOf } from '../../plan/contents.ts';
 import type { Plan, PlanAddress, Primitive } from '../../plan/plan.ts';
+import { hasStaticEntries } from '../../plan/static-network.ts';
 import { testedSystems } from '../../plan/tested-systems.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
@@ -170,10 +171,7 @@ export const tiers: readonly Tier[] = [
       ['five or more nodes', ({ nodes }) => nodes.length > 4],
       ['instances without a VIP', ({ warnings = [] }) => warnings.some(({ code }) => code === 'KP347')],
       ['ping monitors', usesRule('track-bfd', 'ping-script')],
-      [
-        'static network settings',
-        ({ files }) => files.some(({ path }) => path.endsWith('/kp2pcm-static-network')),
-      ],
+      ['static network settings', hasStaticEntries],
       ['FIFOs', usesRule('notify-fifo')],
       ['`--lvs ldirectord`', balancesWith('ldirectord')],
       ['other systems, such as RHEL and Ubuntu', nameUntestedSystems],

@@ -28,6 +28,7 @@ const configureStep: readonly NodeChange[] = [
 const cutoverStep: readonly NodeChange[] = [
   ['cutover', 'Pins the VIPs with temporary constraints.', 'attrd_updater; cibadmin --modify; crm_resource --refresh'],
   ['current-copy-adoption', 'Resets the records of the database, to mark the primary as the current copy.', '', '/var/lib/kp2pcm/'],
+  ['static-network', 'Starts the unit that keeps the static addresses, routes and rules. An update restarts it.', 'systemctl enable kp2pcm-static-network; systemctl restart kp2pcm-static-network'],
   ['cutover', 'Kills Keepalived, which leaves the VIPs up.', 'systemctl disable keepalived; systemctl kill keepalived', '/run/systemd/system/ (a temporary Restart=no)'],
   ['adopt-states', 'Records the VRRP states, so no notify script runs.', '', '/run/resource-agents/'],
   ['virtual-interfaces', "Takes the VIPs off Keepalived's virtual interfaces, with the sysctl arp_ignore for a second.", 'crm_resource --force-start; ip addr del; ip link delete'],
@@ -53,6 +54,7 @@ export const otherMigrationChanges: ChangesByStep = {
     ['change', 'An update applies only the differences, if necessary in maintenance mode.', 'cibadmin --patch; crm_resource --set-parameter or --delete-parameter'],
     ['change', "It removes what has left the plan, also our drop-ins for a service's UNIT.", 'pcs cluster node remove; pcs quorum device remove; ip addr del; attrd_updater --delete; systemctl enable UNIT'],
     ['earlier-checkers', 'It removes the health checker of a node that has no virtual servers left.', 'systemctl disable keepalived-checker'],
+    ['static-network-update', 'It deletes the static entries that have left the plan, and with the last one their unit and script.', 'systemctl stop kp2pcm-static-network; systemctl disable kp2pcm-static-network; ip address del; ip route del; ip rule del'],
     ['balancers', 'It reloads the health checker. If ldirectord replaces Keepalived, it kills the latter.', 'systemctl reload-or-restart keepalived-checker; pkill; systemctl kill keepalived-checker; systemctl stop keepalived-checker'],
     ['current-copy-adoption', 'If the parameters of Redis change, it stops all servers first, with a temporary constraint.', 'cibadmin --modify'],
     ['earlier-database-agents', 'It deletes the records and drop-ins that earlier releases kept for a database.'],

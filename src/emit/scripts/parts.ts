@@ -7,6 +7,7 @@ import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Plan, PlanAddress, PlanFile } from '../../plan/plan.ts';
 import { hasOrdersAroundClonedService } from '../../plan/ready-service.ts';
 import { findAgentOfFollowedClone, type ReplicationAgent } from '../../plan/replication.ts';
+import { hasStaticEntries } from '../../plan/static-network.ts';
 import { isRetryWrapper, unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { type ScriptName, scriptNames } from '../output-files.ts';
 import type { ListedPart, Purpose } from './list-of-parts.ts';
@@ -103,8 +104,7 @@ const hasCommandsWithSecrets = ({ commandsWithSecrets = [] }: Plan): boolean =>
 const hasMounts = (plan: Plan): boolean => getResourceLookupTables(plan).hasMounts;
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 
-const hasEditableFiles = ({ balancers = [], files }: Plan): boolean =>
-  balancers.length > 0 || files.some(({ path }) => path.endsWith('/kp2pcm-static-network'));
+const hasEditableFiles = (plan: Plan): boolean => (plan.balancers ?? []).length > 0 || hasStaticEntries(plan);
 
 /**
  * The parts in templates/scripts, in the order in which they are joined into a generated script.
@@ -213,6 +213,12 @@ const parts: readonly ScriptPart[] = [
   { name: 'protect-edits', for: 'checks', in: ['migrate.sh'], when: hasEditableFiles },
   { name: 'change', for: 'updates', in: ['migrate.sh'] },
   { name: 'earlier-checkers', for: 'updates', in: ['migrate.sh'] },
+  // Every plan needs the next three parts, because an earlier or a later plan may have static entries.
+  { name: 'static-network-removal', for: 'updates', in: scriptsThatChangeCluster },
+  { name: 'static-network-update', for: 'updates', in: ['migrate.sh'] },
+  { name: 'static-network-rollback', for: 'rollback', in: ['rollback.sh'] },
+  { name: 'static-network', for: 'steps', in: ['migrate.sh'], when: hasStaticEntries },
+  { name: 'static-network-check', for: 'checks', in: ['check.sh'], when: hasStaticEntries },
   { name: 'cutover', for: 'steps', in: ['migrate.sh'] },
   { name: 'leave-cluster', for: 'rollback', in: ['rollback.sh'] },
   { name: 'write-scripts', for: 'scripts', in: ['migrate.sh'] },

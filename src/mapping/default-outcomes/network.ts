@@ -1,11 +1,5 @@
 import type { OutcomeEntry } from './entry.ts';
 
-const keepStaticEntries = (example: string): string =>
-  'Before the host restarts, enable the unit that migrate.sh has installed (`systemctl enable --now ' +
-  "kp2pcm-static-network.service`), or add the entries to the host's own network configuration " +
-  '(NetworkManager, netplan, systemd-networkd or /etc/network/interfaces). ' +
-  `To add an entry manually, run a command such as \`${example}\`.`;
-
 /** Describes what happens in the migration to each keyword for interfaces, routes and firewall rules. */
 export const networkOutcomes: readonly OutcomeEntry[] = [
   {
@@ -32,27 +26,10 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
       'This line allowed ipsets together with a network namespace on old kernels. The cluster creates no ipsets.',
   },
   {
-    keywords: { topLevel: ['static_ipaddress'] },
-    kind: 'manual',
+    keywords: { topLevel: ['static_ipaddress', 'static_routes', 'static_rules'] },
+    kind: 'equivalent',
     reason:
-      'Keepalived kept these static addresses on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
-    workaround: (names) => keepStaticEntries(`ip address add 192.0.2.7/24 dev ${names.interface}`),
-    otherKinds: ['not-needed'],
-  },
-  {
-    keywords: { topLevel: ['static_routes'] },
-    kind: 'manual',
-    reason:
-      'Keepalived kept these routes on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
-    workaround: keepStaticEntries('ip route add 198.51.100.0/24 via 192.0.2.1'),
-    otherKinds: ['not-needed'],
-  },
-  {
-    keywords: { topLevel: ['static_rules'] },
-    kind: 'manual',
-    reason:
-      'Keepalived kept these policy rules on every node while it ran. They stay after the cutover, but are lost when the host restarts.',
-    workaround: keepStaticEntries('ip rule add from 192.0.2.7 lookup 100'),
+      'Keepalived kept these entries on the node while it ran. kp2pcm-static-network.service adds them at boot, and restores them when they are lost.',
     otherKinds: ['not-needed'],
   },
   {
@@ -61,7 +38,6 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     reason:
       'This block named instances that fail when Keepalived cannot keep a static address, route or rule. Pacemaker monitors only its own resources.',
     workaround: (names) =>
-      'Add the static entries to the host’s own network configuration. ' +
       'If the service depends on an entry, make it a cluster resource. ' +
       'For a route, for example, run `pcs resource create uplink-route ocf:heartbeat:Route ' +
       `destination=198.51.100.0/24 gateway=192.0.2.1 --group ${names.group}\`.`,
@@ -81,7 +57,7 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
     kind: 'not-needed',
     reason:
       'This line set the interface for static addresses that name none. ' +
-      'These addresses now belong to the network configuration of the host (see static_ipaddress).',
+      'The script for the static entries names the interface of each address.',
   },
   {
     keywords: { global_defs: ['vrrp_strict'], vrrp_instance: ['strict_mode'] },

@@ -87,7 +87,7 @@ function buildRouteOptions(route: Route): IpOptions {
   };
 }
 
-export const preferences: Readonly<Record<number, string>> = { 0: 'medium', 1: 'high', 3: 'low' };
+const preferences: Readonly<Record<number, string>> = { 0: 'medium', 1: 'high', 3: 'low' };
 
 function buildRouteArguments(route: Route): string[] {
   const hops = route.nexthops.flatMap((hop) =>
@@ -102,13 +102,13 @@ function buildRouteArguments(route: Route): string[] {
 }
 
 /** Returns the arguments of the `ip` command that adds or deletes a route. */
-export function buildRouteCommand(route: Route, verb: Route['placement'] | 'del'): string[] {
-  const { family, type, destination, table, vrf } = route;
+export function buildRouteCommand(route: Route): string[] {
+  const { family, type, destination, table, vrf, placement } = route;
   const where = vrf === undefined ? { table } : { vrf };
   return [
     toIpCommandFamilyFlag(family),
     'route',
-    verb,
+    placement,
     type,
     formatNetwork(destination),
     ...toIpCommandArguments(where),
@@ -214,7 +214,7 @@ export function formatAddress({ family, value }: IpAddress): string {
 }
 
 /** Formats a network for the `ip` command. A network that covers all addresses becomes `default`. */
-export function formatNetwork({ address, family, prefixLength }: Network): string {
+function formatNetwork({ address, family, prefixLength }: Network): string {
   if (!address || (prefixLength === 0 && address.value === 0n)) return 'default';
   const text = formatAddress(address);
   return prefixLength === getAddressBitLength(family) ? text : `${text}/${prefixLength}`;
@@ -225,7 +225,7 @@ function formatHexadecimal(value: NamedNumber | undefined): string | undefined {
   return typeof value === 'number' ? `0x${value.toString(16)}` : value;
 }
 
-export function formatFirewallMark(
+function formatFirewallMark(
   { value, mask }: NonNullable<RoutingRule['fwmark']>,
   formatNumber: (value: number) => string | undefined,
 ): string {
