@@ -271,7 +271,7 @@ export const pacemakerFindings = defineMessageTypes({
     The plain scripts leave out everything that needs a special handover: virtual MAC addresses, load balancers,
     NFS servers, checks that test whether Keepalived runs, notify FIFOs, other process names, vrrp_startup_delay,
     tracked files that are overwritten at the start, instances without a VIP, VIPs on lo or on several interfaces,
-    VIPs that follow a resource of an existing cluster, and agents that contain Python.
+    static addresses, routes and rules, VIPs that follow a resource of an existing cluster, and agents that contain Python.
     The full scripts migrate all of these. Translate without --plain.
     An output directory remembers --plain, and --no-plain replaces its scripts with the full scripts.`,
   dataWithoutFencing: `KP360 error: a service holds data, but the cluster has no fencing

@@ -144,8 +144,8 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))('a lost 
   );
   const events = [
     ['link set eth1 down', 'link set eth1 up'],
+    // Keepalived 2.2.7 does not restore these two.
     ['rule del preference 50'],
-    // Keepalived 2.2.7 does not restore this route.
     ['route del 198.51.100.0/24'],
     [
       'address del 198.18.1.1/24 dev eth1',
@@ -169,7 +169,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))('a lost 
       .poll(read, { timeout: 5000 })
       .toBe('198.18.0.1 198.18.0.1 198.18.1.1 198.51.100 2001:db8:5::1');
     for (const commands of events) {
-      if (keeper === 'Keepalived' && commands[0]?.startsWith('route')) continue;
+      if (keeper === 'Keepalived' && /^(?:rule|route) /.test(`${commands}`)) continue;
       host.runIpCommands(commands);
       const untracked = commands === events.at(-1) ? '' : '198.18.1.1 ';
       await expect

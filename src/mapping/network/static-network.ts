@@ -26,15 +26,18 @@ export const staticEntries: Rule = {
     'restores them when they are lost',
   translateToPacemaker({ cluster }) {
     const nodeEntries = cluster.configurations.flatMap((configuration) => {
-      const { node, directives } = configuration;
       const script = generateStaticNetworkScript(configuration);
-      if (script === undefined) return [];
-      const blocks = findLinesByKeyword(
-        { children: directives },
-        ...['static_ipaddress', 'static_routes', 'static_rules'],
-      ).filter(({ children }) => children.length > 0);
-      return [{ node, script, lines: [...walkDirectiveTree(blocks)].filter(({ verdict }) => !verdict) }];
+      return script === undefined ? [] : [{ node: configuration.node, script }];
     });
+    const blocks = cluster.configurations
+      .flatMap(({ directives }) =>
+        findLinesByKeyword({ children: directives }, 'static_ipaddress', 'static_routes', 'static_rules'),
+      )
+      .filter(({ verdict }) => !verdict);
+    const emptyBlocks = blocks.filter(({ children }) => children.every(({ verdict }) => verdict));
+    const lines = [...walkDirectiveTree(blocks)].filter(
+      (line) => !line.verdict && !emptyBlocks.includes(line),
+    );
     return {
       files: nodeEntries.flatMap(({ node, script }): PlanFile[] => [
         {
@@ -52,11 +55,14 @@ export const staticEntries: Rule = {
           node,
         },
       ]),
-      outcomes: explainLinesInReport(
-        nodeEntries.flatMap(({ lines }) => lines),
-        'equivalent',
-        `From the cutover on, ${staticUnitName} keeps the static addresses, routes and rules.`,
-      ),
+      outcomes: [
+        ...explainLinesInReport(
+          lines,
+          'equivalent',
+          `From the cutover on, ${staticUnitName} keeps the static addresses, routes and rules.`,
+        ),
+        ...explainLinesInReport(emptyBlocks, 'not-needed', 'This block has no entries, so it had no effect.'),
+      ],
     };
   },
 };

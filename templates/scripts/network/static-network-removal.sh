@@ -3,7 +3,7 @@
 node_remove_static_network_service() {
   local unit=kp2pcm-static-network.service
   if [[ ! -e /etc/systemd/system/$unit ]]; then return 0; fi
-  rm -f /usr/local/sbin/kp2pcm-static-network
+  rm -f /usr/local/sbin/kp2pcm-static-network{,.before}
   systemctl disable --now "$unit"
   rm -f "/etc/systemd/system/$unit"
   systemctl daemon-reload

@@ -2,7 +2,4 @@
 # update can add such entries without changing the plan ID.
 add_hook at_end remove_static_network_service
 
-remove_static_network_service() {
-  run on_nodes "${reachable_nodes[*]}" node_remove_static_network_service
-  run on_nodes "${reachable_nodes[*]}" rm -f "$WORK_DIR/static-network-before"
-}
+remove_static_network_service() { run on_nodes "${reachable_nodes[*]}" node_remove_static_network_service; }

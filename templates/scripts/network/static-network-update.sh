@@ -6,16 +6,22 @@ add_hook update_recorded delete_former_static_entries
 
 keep_earlier_static_script() {
   if [[ $changing == no || $dry_run == yes ]]; then return 0; fi
-  on_nodes "${nodes[*]}" node_keep_earlier_static_script "$WORK_DIR/static-network-before"
+  on_nodes "${nodes[*]}" node_keep_earlier_static_script
 }
 
-node_keep_earlier_static_script() { # COPY
+node_keep_earlier_static_script() {
   local script=/usr/local/sbin/kp2pcm-static-network
-  if [[ -e $script && ! -e $1 ]]; then install -D -m 600 "$script" "$1.new" && node_rename_durably "$1.new" "$1"; fi
+  if [[ ! -e $script || -e $script.before ]]; then return 0; fi
+  cat "$script" >"$script.new" && node_rename_durably "$script.new" "$script.before"
 }
 
-node_print_earlier_static_script() { # COPY
-  cat "$1" 2>/dev/null || cat /usr/local/sbin/kp2pcm-static-network 2>/dev/null || true
+node_print_earlier_static_script() {
+  local script=/usr/local/sbin/kp2pcm-static-network
+  cat "$script.before" 2>/dev/null || cat "$script" 2>/dev/null || true
+}
+
+node_forget_earlier_static_script() {
+  rm -f /usr/local/sbin/kp2pcm-static-network.before
 }
 
 print_planned_static_script() { # NODE
@@ -31,7 +37,7 @@ print_planned_static_script() { # NODE
 extract_static_entries() { sed -nE '/^ +\w+ -[46] \w+ del /d; s/^ +(keep|once|try) (-[46] )/\2/p'; }
 
 read_static_entries() { # NODE
-  earlier_entries=$(on_node "$1" node_print_earlier_static_script "$WORK_DIR/static-network-before" | extract_static_entries)
+  earlier_entries=$(on_node "$1" node_print_earlier_static_script | extract_static_entries)
   planned_entries=$(print_planned_static_script "$1" | extract_static_entries)
   former_entries=$(grep -vxF -e "$planned_entries" <<<"$earlier_entries") || true
 }
@@ -66,7 +72,7 @@ delete_former_static_entries() {
       log_description_and_run "delete the static entries that have left the plan on $node" \
         on_node "$node" node_replace_static_entries "$former_entries" "$planned_entries"
     fi
-    on_node "$node" rm -f "$WORK_DIR/static-network-before"
+    on_node "$node" node_forget_earlier_static_script
   done
 }
 

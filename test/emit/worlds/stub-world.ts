@@ -96,6 +96,10 @@ function adaptScriptToStubs(script: string): string {
         /^(node_remove_own_address_files\(\) \{).*$/m,
         '$1\n  set -- "${@/#/$STUB_WORLD/files/$STUB_NODE}"',
       )
+      .replace(/^(?:node_\w*|preview_)static\w*\(\) \{[\s\S]*?^\}$/gm, (text) =>
+        text.replaceAll(/(?<=[ ="])\/(?=etc\/|usr\/)/g, '$STUB_WORLD/files/$STUB_NODE/'),
+      )
+      .replaceAll('/run/kp2pcm-static-network', '$STUB_WORLD/static-$STUB_NODE')
       .replaceAll('/etc/cloud/cloud', '$STUB_WORLD/etc/$STUB_NODE/cloud')
       .replaceAll('/var/lib/pacemaker/cib/', '$STUB_WORLD/stored/')
       .replaceAll(/\/proc\/sys\/net\/ipv4\/conf\/[^/]+\//g, '$STUB_WORLD/')
