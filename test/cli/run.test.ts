@@ -138,12 +138,12 @@ describe('--pcs 0.12', () => {
     expect(script.stdout).toContain("'ethmonitor_eth0 eq 0'");
   });
 
-  test('must be repeated for --check if the input files are given again, but not for diff', async () => {
+  test('need not be repeated for --check or diff if the input files are given again', async () => {
     write(pair);
     await kp2pcm(['--pcs', '0.12', '-o', 'bundle', 'lb1.conf', 'lb2.conf']);
     const again = ['--check', '-o', 'bundle', 'lb1.conf', 'lb2.conf'];
     expect((await kp2pcm(['--pcs', '0.12', ...again])).exitCode).toBe(0);
-    expect((await kp2pcm(again)).exitCode).toBe(1);
+    expect((await kp2pcm(again)).exitCode).toBe(0);
     const sides = ['bundle', 'lb1=lb1.conf,lb2=lb2.conf'];
     expect((await kp2pcm(['diff', '--pcs', 'portable', ...sides])).exitCode).toBe(1);
     expect((await kp2pcm(['diff', ...sides])).exitCode).toBe(0);

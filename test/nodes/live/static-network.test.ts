@@ -125,15 +125,16 @@ describe.skipIf(!canRunClusterTests())('static addresses, routes and rules', () 
     expect(await listEntries('lb2')).toBe(listPlanned(2).replace(' 203.0.113.0', ''));
     const show = `systemctl show --value -p ExecMainStartTimestampMonotonic`;
     await cluster.run('lb2', `test $(${show} ${unit}) -lt $(${show} corosync)`);
-    expect((await check()).stdout).toMatch(/NOT OK +lb2 lacks a static entry: .*203\.0\.113\.0.* by itself/);
+    const { stdout } = await check();
     await cluster.run('lb2', addEth1);
+    expect(stdout).toMatch(/NOT OK +lb2 lacks a static entry: .*203\.0\.113\.0.*\s+Repair the network/);
     await expectEntries('lb2', listPlanned(2));
   });
 
   it('are restored by the command that check.sh advises for a disabled unit', async () => {
     await cluster.run('lb2', `systemctl disable --now ${unit}; ip route del 198.51.100.0/24`);
     const { stdout } = await check();
-    const [, remedy = 'false'] = /NOT OK +lb2 would lack its static .* Run there: (.*)/.exec(stdout) ?? [];
+    const [, remedy = 'false'] = /NOT OK +lb2 would lack its static .*\s+Run there: (.*)/.exec(stdout) ?? [];
     await cluster.run('lb2', remedy);
     expect(await listEntries('lb2')).toBe(listPlanned(2));
     expect(await check()).toMatchObject({ status: 0 });
