@@ -54,7 +54,7 @@ export const otherMigrationChanges: ChangesByStep = {
     ['change', 'An update applies only the differences, if necessary in maintenance mode.', 'cibadmin --patch; crm_resource --set-parameter or --delete-parameter'],
     ['change', "It removes what has left the plan, also our drop-ins for a service's UNIT.", 'pcs cluster node remove; pcs quorum device remove; ip addr del; attrd_updater --delete; systemctl enable UNIT'],
     ['earlier-checkers', 'It removes the health checker of a node that has no virtual servers left.', 'systemctl disable keepalived-checker'],
-    ['static-network-update', 'It deletes the static entries that have left the plan, and with the last one their unit and script.', 'systemctl stop kp2pcm-static-network; systemctl disable kp2pcm-static-network; ip address del; ip route del; ip rule del', '/usr/local/sbin/kp2pcm-static-network.before (until then)'],
+    ['static-network-update', 'It deletes former static entries, which kp2pcm-static-network.before lists, and their unit if unused.', 'systemctl stop kp2pcm-static-network; systemctl disable kp2pcm-static-network; ip address del; ip route del; ip rule del'],
     ['balancers', 'It reloads the health checker. If ldirectord replaces Keepalived, it kills the latter.', 'systemctl reload-or-restart keepalived-checker; pkill; systemctl kill keepalived-checker; systemctl stop keepalived-checker'],
     ['current-copy-adoption', 'If the parameters of Redis change, it stops all servers first, with a temporary constraint.', 'cibadmin --modify'],
     ['earlier-database-agents', 'It deletes the records and drop-ins that earlier releases kept for a database.'],
