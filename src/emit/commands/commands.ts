@@ -134,7 +134,7 @@ export function needsPcsForceOption({ value }: Property): boolean {
  * Returns the commands that set the cluster properties. Properties share a command if possible, because each pcs call
  * takes half a second.
  */
-export function buildCommandsToSetClusterProperties({ properties }: PlanBody): ScriptCommand[] {
+function buildCommandsToSetClusterProperties({ properties }: PlanBody): ScriptCommand[] {
   return [
     properties.filter((one) => !needsPcsForceOption(one)),
     properties.filter(needsPcsForceOption),

@@ -8,7 +8,6 @@ import type { PcsDialect } from '../../plan/translate-options.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { hasOnlyValidXmlCharacters } from '../../text/quote-xml.ts';
-import { buildCommandsToSetClusterProperties } from '../commands/commands.ts';
 import {
   addParametersForNewerAgents,
   buildPcsCommandsForAnyAgentRelease,
@@ -44,7 +43,11 @@ const listUsageInstructions = ({ cluster: { quorumDevice, watchdog } }: Plan) =>
 function renderConfigureScript(plan: Plan, pcs: PcsDialect = 'portable'): string {
   const { forAnyCluster, forUnfencedCluster, quorumPolicy } = groupPropertiesByCluster(plan);
   const formatProperties = (properties: readonly Property[]) =>
-    formatCommandsForScript(buildCommandsToSetClusterProperties({ ...plan, properties }));
+    formatCommandsForScript(
+      buildPcsCommandsForAnyAgentRelease({ ...plan, properties }, pcs).filter(
+        ({ words }) => words[1] === 'property',
+      ),
+    );
   const commands = buildPcsCommandsForAnyAgentRelease({ ...plan, properties: forAnyCluster }, pcs)
     .filter(({ step }) => step === 'configure')
     .map((command) => ({ ...command, words: replaceSecretsWithVariables(plan, command.words) }));
