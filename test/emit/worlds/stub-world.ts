@@ -210,7 +210,7 @@ export class StubWorld {
       renderMigrationScripts(plan).map(({ name, text }) => [name, adaptScriptToStubs(text)] as const);
     scriptsByPlan.set(plan, scripts);
     for (const [name, text] of scripts) writeFileSync(join(this.folder, 'scripts', name), text);
-    const instances = plan.instances.map(({ name, addresses }) =>
+    const instances = plan.instances.map(({ group: name, addresses }) =>
       renderVrrpInstance({ name, addresses: addresses.map(({ address }) => address) }),
     );
     this.writeFile('planned.conf', instances.join(''));
