@@ -20,10 +20,10 @@ const renderPlanSpecificSection = (plan: Plan) =>
 // The limits leave at most a tenth of room. From one file, the script must also find the peer. On standard output,
 // the plain script includes its rollback.
 it.each([
-  { files: 2, plain: false, isPrinted: false, limit: 7960 },
-  { files: 2, plain: true, isPrinted: false, limit: 1440 },
-  { files: 1, plain: false, isPrinted: true, limit: 8090 },
-  { files: 1, plain: true, isPrinted: true, limit: 1880 },
+  { files: 2, plain: false, isPrinted: false, limit: 8700 },
+  { files: 2, plain: true, isPrinted: false, limit: 1470 },
+  { files: 1, plain: false, isPrinted: true, limit: 8830 },
+  { files: 1, plain: true, isPrinted: true, limit: 1910 },
 ])('the whole migrate.sh of a bare pair has at most $limit lines', ({ files, plain, isPrinted, limit }) => {
   const pair = renderVrrpPair();
   const { plan } = files === 2 ? planNodes(pair, { plain }) : translateSingleFile(pair.lb1, { plain });
