@@ -83,7 +83,7 @@ node_print_why_host_cannot_be_migrated() { # KEEPALIVED-UNIT " NODES-WITH-AN-EXI
 }
 
 check_nodes() {
-  local node links='' names=() checks_to_try=() stop_severity=problem joining=${cluster[missing]}
+  local node kind text links='' names=() checks_to_try=() stop_severity=risk joining=${cluster[missing]}
   local lacking='problem missing: &. Add --install, or install the packages (on RHEL from HighAvailability).'
   if [[ ${option[install]:-} == yes ]]; then lacking='say the prepare step installs what is missing: &'; fi
   if [[ -z $this_node ]]; then
@@ -99,13 +99,14 @@ check_nodes() {
       problem "This script cannot reach $node. $(print_advice_on_ssh migrate.sh)"
     fi
   done
-  if [[ ${option["accept-differences"]:-} == yes || -n ${plan[followed]} ]] || is_risk_accepted KP382; then
-    stop_severity=warn
-  fi
+  if [[ -n ${plan[followed]} ]]; then stop_severity=warn; fi
   if ((${#needed_files[@]} > 0)); then collect_checks_to_try; fi
   query_nodes "${reachable_nodes[*]}" node_run_preflight_checks \
     "$(declare -p nodes requirements needed_files checks_to_try handled_stops stop_severity READ_AS KEEPALIVED_UNIT names lacking links joining)"
   print_messages_from_nodes
+  while read -r node kind text; do
+    if [[ $kind == risk ]]; then report_risk KP382 "$node: $text"; fi
+  done <<<"$node_output"
   check_releases say
 }
 

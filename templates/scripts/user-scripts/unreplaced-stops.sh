@@ -1,5 +1,5 @@
 # Reports a line of a script that plainly stops Keepalived, unless the plan has dealt with the stops of that file.
-# The caller's stop_severity is `warn` if the migration may continue.
+# The caller's stop_severity is `risk` if the user can accept the stop, and `warn` if it does no harm.
 node_report_stop_of_keepalived() { # FILE:LINE USER
   local entry cause='kp2pcm has not read the script, or cannot replace that command (KP382)'
   if [[ $(id -u -- "$2" 2>/dev/null) == 0 ]]; then
@@ -13,12 +13,12 @@ node_report_stop_of_keepalived() { # FILE:LINE USER
     return 0
   fi
   echo "${stop_severity:-problem} $1 stops Keepalived, which would no longer move the VIPs. $cause. Run kp2pcm collect," \
-    "translate its directories, and follow the warnings. To continue without this failover, add --accept-differences."
+    "translate its directories, and follow the warnings."
 }
 
 # Without a shell, the words after an operator are only arguments.
 node_report_stop_in_command_line() { # COMMAND-OF-A-CHECK
   if [[ $1 != *'sh -c '* || $(node_find_keepalived_in_scripts <(echo "$1")) != 'stops /dev/fd/'* ]]; then return 0; fi
   echo "${stop_severity:-problem} a vrrp_script stops Keepalived in its command line, which would no longer move the" \
-    "VIPs (KP382). Change it, run kp2pcm collect, and translate again. To continue, add --accept-differences."
+    "VIPs (KP382). Change it, run kp2pcm collect, and translate again."
 }

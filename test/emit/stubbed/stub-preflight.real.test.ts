@@ -70,10 +70,18 @@ it('preflight stops at a stop of Keepalived, unless the plan handles it or the u
   ];
   const unread = simulateNodesWithChangedPlan(() => ({ scripts }));
   expect(listPreflightWarnings(unread).join()).toMatch(/kp2pcm collect.*Nothing has been changed/);
-  const accepted = listPreflightWarnings(unread, '--accept-differences').join();
-  expect(accepted).toContain('stops Keepalived');
-  expect(accepted).not.toContain('Nothing has been changed');
-  expect(listPreflightWarnings(unread, '--accept-risk', 'KP382').join()).toBe(accepted);
+  expect(listPreflightWarnings(unread, '--accept-differences').join()).toContain('Nothing has been changed');
+  const accepted = unread.runScript('migrate.sh', [
+    '--step',
+    'preflight',
+    '--no-rollback',
+    '--accept-risk',
+    'KP382',
+  ]);
+  expect(accepted).toEqual({
+    status: 0,
+    output: expect.stringMatching(/Accepted risk KP382: .* stops Keepalived/),
+  });
   const keepalivedStops = { checks: [], copies: [], handled: [file] };
   const handled = simulateNodesWithChangedPlan(() => ({ scripts, keepalivedStops }));
   expect(listPreflightWarnings(handled).join()).not.toMatch(/leave\.sh|Nothing has been changed/);
