@@ -108,9 +108,9 @@ set_cluster_properties() { # NAME=VALUE...
     fi
     kept=
     # Do not overwrite a cluster property that the administrator has set, except to enable fencing for data safety.
-    if [[ $keeps_properties == yes && $wanted != *-enabled=true ]]; then
+    if [[ $keeps_properties == yes && $wanted != *-enabled=true ]] || would_update_weaken_joined_cluster "$wanted"; then
       for name in $names; do
-        value=$(read_cluster_property "$name")
+        value=$(read_property_of_administrator "$name")
         if [[ -n $value && $name=$value != *-timeout=0 ]]; then kept=$name=$value; fi
       done
     fi
@@ -121,6 +121,16 @@ set_cluster_properties() { # NAME=VALUE...
     fi
   done
   if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
+}
+
+would_update_weaken_joined_cluster() { # NAME=VALUE
+  [[ $changing == yes && $1 == @(*-enabled=false|no-quorum-policy=ignore) ]] && ! is_cluster_created_by_migration
+}
+
+# An update builds its plan on the configuration from before the migration, because the cluster has the earlier plan.
+read_property_of_administrator() { # NAME
+  if [[ $changing == no ]]; then read_cluster_property "$1" && return 0; fi
+  CIB_file=$NEW_CIB crm_attribute --type crm_config --name "$1" --query --quiet 2>/dev/null || true
 }
 
 # A rollback leaves the cluster properties in place. Some plans with fencing do not set transition-delay,
