@@ -177,7 +177,12 @@ mysql -p$X </usr/local/etc/up.sql`,
       writeHost('lb3', { [main]: configure(80).replace('s3cr3t', 'other') });
       await collect('lb1', 'lb2');
       workplace.write({ [`lb1/${main}`]: `${readDirectory('lb1')[main]}# mine\n` });
-      expect((await collect('lb3')).exitCode).toBe(0);
+      await workplace.kp2pcm(['-o', 'migration/', 'lb1/', 'lb2/']);
+      const [, advice = ''] = /cluster of migration\/: kp2pcm (.*)/.exec((await collect('lb3')).stderr) ?? [];
+      expect([advice, (await workplace.kp2pcm(advice.split(' '))).exitCode]).toEqual([
+        '-o migration/ lb1/ lb2/ lb3/',
+        0,
+      ]);
       const nodes = ['lb1', 'lb2', 'lb3'];
       const { exitCode, stderr } = await workplace.kp2pcm(['check', '--strict', ...nodes]);
       expect([exitCode, stderr]).toEqual([0, expect.stringMatching(/note\[KP683\].*-o DIR/s)]);

@@ -85,7 +85,7 @@ export async function runCollectCommand(session: Session): Promise<CommandResult
   };
 }
 
-/** If an output directory nearby was written from these nodes, a new command would lose its recorded options. */
+/** An output directory nearby may have been written from these nodes, or from the other nodes of their cluster. */
 function adviseNextCommand(directories: readonly string[], output: string, cwd: string): string {
   const collected = new Set(directories.map((path) => resolve(cwd, path)));
   const earlier = ['.', output]
@@ -99,6 +99,13 @@ function adviseNextCommand(directories: readonly string[], output: string, cwd: 
     });
   if (earlier) return `To translate with the recorded options: kp2pcm regenerate ${quoteText(earlier)}\n`;
   const given = directories.map(quoteText).join(' ');
+  const others = readRecordedArguments(resolve(cwd, 'migration'), 'migration/');
+  // With only the new nodes, the plan would remove the others from the cluster.
+  if (!('problem' in others))
+    return (
+      `To translate another cluster: kp2pcm -o DIR ${given}\n` +
+      `To add to the cluster of migration/: kp2pcm -o migration/ ${others.words.map(quoteText).join(' ')} ${given}\n`
+    );
   return `To draft kp2pcm.yaml: kp2pcm init ${given}\nTo translate: kp2pcm -o migration/ ${given}\n`;
 }
 
