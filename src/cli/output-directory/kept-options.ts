@@ -73,7 +73,7 @@ async function findEarlierWorkingDirectory(
 export function describeKeptOptions(kept: Options, directory: string, cwd: string): string {
   const flags = formatCommandLineArguments([], kept, cwd).map(quoteText).join(' ');
   if (flags === '') return '';
-  return `${escapeToSingleLine(`The files were translated with the options that '${directory}' records: ${flags}`)}\n`;
+  return `${escapeToSingleLine(`The files were translated with the options that '${directory}' records: ${flags}`)}\nTo translate without one of them, use --unset.\n`;
 }
 
 /** After a failed translation, names each kept option without which it succeeds. */

@@ -3,6 +3,7 @@ import { estimateFailoverWithFencingDelayMs } from '../../plan/downtime-by-event
 import { formatSeconds, listTotemOptions } from '../../plan/failover-time.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { buildConstraintsToFollowPrimary, findAgentOfFollowedClone } from '../../plan/replication.ts';
+import { hasStaticEntries } from '../../plan/static-network.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
 import { buildColocationAndOrderArguments } from '../commands/colocations-and-orders.ts';
@@ -80,6 +81,9 @@ export function renderHeaderComment(
     plan.balancers?.[0]?.keeper === 'keepalived' &&
       'LVS: no VIP runs on a load balancer without its health checker. After you have disabled Keepalived, run ' +
         `there: systemctl enable --now ${checkerUnit}`,
+    hasStaticEntries(plan) &&
+      'STATIC ENTRIES: a unit restores the static addresses, routes and rules after a boot. Run on each node that ' +
+        'has any: systemctl enable --now kp2pcm-static-network',
     describeNeededPackages(plan),
     constraintCommands.length > 0 &&
       'The VIPs follow a resource that is not part of this plan. If this file does not contain the ' +

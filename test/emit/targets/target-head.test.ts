@@ -23,3 +23,9 @@ it.each(['configure.sh', 'cib.xml', 'configure.crm', 'ha_cluster.yml'] as const)
     expect(renderTargetAsOneLine(name)).toContain('install-files.sh');
   },
 );
+
+it('configure.sh names the unit of the static entries, which only migrate.sh enables', () => {
+  const before = 'static_routes {\n203.0.113.0/24 via 192.0.2.254 dev eth0\n}\n';
+  const text = emitTarget(planNodes(renderVrrpPair({ before })).plan, 'configure.sh').value;
+  expect(text?.replace(/\n[#\s]*/g, ' ')).toContain('systemctl enable --now kp2pcm-static-network');
+});

@@ -24,7 +24,7 @@ function warnOfManagedUnit({ what, name, found }: PlacedService, { options }: Ru
       detail: `Pacemaker stops ${unit} on a node that is in standby or leaves the cluster, and systemd no longer starts it at boot.`,
       at: name.at,
       help:
-        `${isDeclared ? 'remove its entry from kp2pcm.yaml, and ' : ''}write the output directory once without --manage-services. ` +
+        `${isDeclared ? 'remove its entry from kp2pcm.yaml, and ' : ''}write the output directory once with --unset manage-services. ` +
         `In a running cluster, removing the resource can stop ${unit}. Use a console, and then run systemctl enable --now ${unit} on every node`,
     }),
   ];
