@@ -27,11 +27,9 @@ describe('the warnings in the report', () => {
 
   it('name all places, however many there are', async () => {
     const names = [...'abcdefgh'];
-    const before = names
-      .map((name) => `vrrp_script ${name} {\nscript "/opt/${name} --token x"\n}\n`)
-      .join('');
+    const before = names.map((name) => `vrrp_script ${name} {\nscript /opt/${name}\nfail 2\n}\n`).join('');
     const report = await readReport({ before, lines: ['track_script {', ...names, '}'] });
-    expect(report).toContain('vrrp_script h/script in lb1.conf');
+    expect(report).toContain('vrrp_script h/fail in lb1.conf');
     expect(report).not.toContain('more in plan.json');
   });
 
