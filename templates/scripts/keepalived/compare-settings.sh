@@ -12,7 +12,7 @@ compare_settings_with_plan() {
     query_nodes "$node" node_list_setting_differences "$KEEPALIVED_UNIT" "$settings"
     if [[ -z $node_output ]]; then continue; fi
     if [[ $node_output == "$node unreadable" ]]; then
-      warn "$node: keepalived.conf is missing, or has loops or definitions that this script cannot read. Make sure" \
+      warn "$node: keepalived.conf is missing, or has a line that this script cannot resolve. Make sure" \
         "yourself that it matches the plan."
       continue
     fi

@@ -33,7 +33,8 @@ node_list_keepalived_lines() { # UNIT
       rest = substr($0, length($1) + 2)
       while (match(rest, /^("[^"]*"|[^"{}])*[{}]/)) {
         add(substr(rest, 1, RLENGTH - 1))
-        if (substr(rest, RLENGTH, 1) == "{") { depth++; blocks[depth] = blocks[depth - 1] "\t" last } else if (depth > 0) depth--
+        if (substr(rest, RLENGTH, 1) == "{") { depth++; blocks[depth] = blocks[depth - 1] "\t" last }
+        else if (depth > 0) depth--
         last = ""
         rest = substr(rest, RLENGTH + 1)
       }
@@ -52,39 +53,100 @@ node_expand_keepalived_conf() { # UNIT
   node_expand_keepalived_file "$id" 0 "${file:-/etc/keepalived/keepalived.conf}"
 }
 
-# Prints each line of a file after its place and a tab. It removes comments, and resolves @ conditions, $ definitions
-# and includes. It fails on loops (~SEQ, ~LST), on definitions of several lines, and on variables such as ${_RANDOM}.
+# Prints each line of a file after its place and a tab. It removes comments, and resolves @ conditions, $ definitions,
+# loops and includes. If it cannot resolve a line, such as one with ${_RANDOM}, it prints the others and fails.
 node_expand_keepalived_file() { # CONFIG-ID DEPTH FILE
-  local text name file number=0
-  if [[ ! -f $3 || ! -r $3 ]] || (($2 > 32)); then return 1; fi
+  local text more place number=0 status=0 code='^((\\.|"(\\.|[^"\\])*"|[^"#!\\])*)[#!].*'
+  if [[ ! -f $3 || ! -r $3 ]]; then return 1; fi
   while read -r text || [[ -n $text ]]; do
-    number=$((number + 1))
-    for _ in {1..10}; do # The value of a definition can contain a condition or another definition.
-      if [[ $text =~ ^@(\^?)([^[:blank:]]*)[[:blank:]]*(.*) ]]; then
-        text=${BASH_REMATCH[3]}
-        if [[ ${BASH_REMATCH[2]} == @("$1"|"${1%%.*}") ]]; then name=; else name=^; fi
-        if [[ ${BASH_REMATCH[1]} != "$name" ]]; then text=; fi
-      fi
-      if [[ $text == '~'@(SEQ|LST)* || $text == '$'*\\ ]]; then return 1; fi
-      if [[ $text =~ ^\$([A-Za-z_][A-Za-z0-9_]*)[[:blank:]]*=[[:blank:]]*(.*) ]]; then
-        definitions[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]} text=
-      fi
-      if [[ $text != *'$'* ]]; then break; fi
-      definitions[_PWD]=${3%/*} definitions[_INSTANCE]=${1%%.*} text+=' '
-      for name in "${!definitions[@]}"; do
-        text=${text//"\${$name}"/"${definitions[$name]}"}
-        text=${text//"\$$name"[[:blank:]]/"${definitions[$name]} "}
-      done
+    number=$((number + 1)) place=$3:$number
+    # A definition continues after a backslash, even if that ends a comment.
+    while [[ $text =~ ^(@[^[:blank:]]*[[:blank:]]+)?\$[A-Za-z0-9_]+=.*\\$ ]] && { read -r more || [[ -n $more ]]; }; do
+      number=$((number + 1)) text=${text%\\}$'\n'$more
     done
-    if [[ $text == *\$?(\{)_@(RANDOM|ENV|HASH|BANG)* ]]; then return 1; fi
-    if [[ $text =~ ^include[a-z]?[[:blank:]]+\"?([^\"[:blank:]]+) ]]; then
-      name=${BASH_REMATCH[1]}
-      if [[ $name == *'{'* ]]; then return 1; elif [[ $name != /* ]]; then name=${3%/*}/$name; fi
-      while read -r file; do
-        if [[ -f $file ]]; then node_expand_keepalived_file "$1" "$(($2 + 1))" "$file" || return 1; fi
-      done < <(compgen -G "$name" | sort)
-    elif [[ -n $text ]]; then
-      printf '%s\t%s\n' "$3:$number" "$text"
+    node_expand_keepalived_line "$1" "$2" "$3" "$place" "$text" || status=1
+  done < <(LC_ALL=C sed -E 's/\r+$//' "$3" | LC_ALL=C sed -E "s/$code"'\\$/\1\\/; t; '"s/$code/\\1/")
+  return "$status"
+}
+
+node_expand_keepalived_line() { # CONFIG-ID DEPTH FILE PLACE TEXT
+  local name line status=0 text=$5
+  if (($2 > 32)); then return 1; fi
+  for _ in {1..10}; do # The value of a definition can contain a condition or another definition.
+    if [[ $text =~ ^@(\^?)([^[:blank:]]*)[[:blank:]]*(.*) ]]; then
+      text=${BASH_REMATCH[3]}
+      if [[ ${BASH_REMATCH[2]} == @("$1"|"${1%%.*}") ]]; then name=; else name=^; fi
+      if [[ ${BASH_REMATCH[1]} != "$name" ]]; then return 0; fi
     fi
-  done < <(LC_ALL=C sed -E 's/\r+$//; s/^((\\.|"(\\.|[^"\\])*"|[^"#!\\])*)[#!].*/\1/' "$3")
+    if [[ $text == '~'@(SEQ|LST)* ]]; then node_expand_keepalived_loop "${@:1:4}" "$text" && return 0 || return 1; fi
+    if [[ $text =~ ^\$([A-Za-z_][A-Za-z0-9_]*)[[:blank:]]*=[[:blank:]]*(.*) ]]; then
+      definitions[${BASH_REMATCH[1]}]=${BASH_REMATCH[2]}
+      return 0
+    fi
+    if [[ $text != *'$'* ]]; then break; fi
+    # A definition of several lines is inserted only at the end of a line.
+    if [[ $text =~ (.*)\$\{?([A-Za-z0-9_]+)\}?[[:blank:]]*$ && ${definitions[${BASH_REMATCH[2]}]:-} == *$'\n'* ]]; then
+      while read -r line; do
+        node_expand_keepalived_line "$1" "$(($2 + 1))" "$3" "$4" "$line" || status=1
+      done < <(printf '%s\n' "${BASH_REMATCH[1]}${definitions[${BASH_REMATCH[2]}]}")
+      return "$status"
+    fi
+    node_insert_keepalived_definitions "$1" "$3"
+  done
+  if [[ $text == *\$?(\{)_@(RANDOM|ENV|HASH|BANG)* || $text =~ [{}][[:blank:]]*~(SEQ|LST) ]]; then return 1; fi
+  if [[ $text =~ ^include[a-z]?[[:blank:]]+\"?([^\"[:blank:]]+) ]]; then
+    name=${BASH_REMATCH[1]}
+    if [[ $name == *'{'* ]]; then return 1; elif [[ $name != /* ]]; then name=${3%/*}/$name; fi
+    while read -r line; do
+      if [[ -f $line ]]; then node_expand_keepalived_file "$1" "$(($2 + 1))" "$line" || status=1; fi
+    done < <(compgen -G "$name" | sort)
+  elif [[ $text != ?(\\) ]]; then
+    printf '%s\t%s\n' "$4" "$text"
+  fi
+  return "$status"
+}
+
+# Changes the caller's variable `text`.
+node_insert_keepalived_definitions() { # CONFIG-ID FILE
+  local name
+  if [[ $text == *_PWD* ]]; then definitions[_PWD]=$(realpath -ms -- "${2%/*}/"); fi
+  definitions[_INSTANCE]=${1%%.*} text+=' '
+  for name in "${!definitions[@]}"; do
+    if [[ ${definitions[$name]} == *$'\n'* ]]; then continue; fi
+    text=${text//"\${$name}"/"${definitions[$name]}"}
+    text=${text//"\$$name"[[:blank:]]/"${definitions[$name]} "}
+  done
+}
+
+# The loops are ~SEQ(NAME, [FIRST, [STEP,]] LAST), ~SEQx for hexadecimal numbers, ~LST(NAME, VALUE...) and
+# ~LST({NAME...}, {VALUE...}...). The rest of the line is repeated.
+node_expand_keepalived_loop() { # CONFIG-ID DEPTH FILE PLACE TEXT
+  local kind text body names values row rows at status=0 number='-?(0[0-7]*|[1-9][0-9]*|0[xX][0-9a-fA-F]+)'
+  if [[ ! $5 =~ ^~(SEQx?|LST)[[:blank:]]*\(([^\)]*)\)[[:blank:]]*(.*) ]]; then return 1; fi
+  kind=${BASH_REMATCH[1]} text=${BASH_REMATCH[2]//,/ ,} body=${BASH_REMATCH[3]}
+  for _ in 1 2 3; do node_insert_keepalived_definitions "$1" "$3"; done
+  text=${text//[[:blank:]]/}
+  if [[ $kind == LST && $text == \{*\} ]]; then
+    text=${text:1:-1} && mapfile -t rows < <(printf '%s\n' "${text//"},{"/$'\n'}")
+  elif [[ $kind == LST ]]; then
+    mapfile -t rows < <(printf '%s\n' "${text//,/$'\n'}")
+  elif [[ $text =~ ^[A-Za-z0-9_]+(,$number){1,3}$ ]]; then
+    IFS=, read -ra values <<<"$text"
+    if ((${#values[@]} == 2)); then values=("${values[0]}" $((values[1] < 0 ? -1 : 1)) "${values[1]}"); fi
+    if ((${#values[@]} == 3)); then values=("${values[@]:0:2}" $((values[1] > values[2] ? -1 : 1)) "${values[2]}"); fi
+    mapfile -t rows < <(echo "${values[0]}" && seq $((values[1])) $((values[2])) $((values[3])) 2>/dev/null)
+  else
+    return 1
+  fi
+  if [[ ! ${rows[0]} =~ ^[A-Za-z0-9_]+(,[A-Za-z0-9_]+)*$ ]]; then return 1; fi
+  IFS=, read -ra names <<<"${rows[0]}"
+  for row in "${rows[@]:1}"; do
+    if [[ $kind == SEQx ]]; then printf -v row %x "$row"; fi
+    for at in "${names[@]}"; do
+      definitions[$at]=${row%%,*}
+      if [[ $row == *,* ]]; then row=${row#*,}; else row=; fi
+    done
+    node_expand_keepalived_line "$1" "$(($2 + 1))" "$3" "$4" "$body" || status=1
+  done
+  return "$status"
 }

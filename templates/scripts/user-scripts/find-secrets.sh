@@ -19,7 +19,7 @@ node_report_secrets_not_found() {
   local place
   for place in "${places_not_found[@]}"; do
     echo "problem keepalived.conf lacks the command that the plan has for $place, so its password is unknown. Write" \
-      "that line with its password into the file on this node, before any loop or definition of several lines."
+      "that line with its password into the file on this node."
   done
 }
 

@@ -181,8 +181,34 @@ describe('preflight, for a node whose keepalived.conf was translated,', () => {
       expect(compareTextWithPlan(plan, node, text, { 'conf.d/web.conf': instance })).toEqual([]);
   });
 
-  it('reports the file as unreadable if it has a ~SEQ loop or is missing', () => {
-    expect(compareTextWithPlan(plan, 'lb1', `~SEQ(N, 1, 2) $X=1\n${pair.lb1}`)).toEqual(['unreadable']);
+  it('reads loops and definitions of several lines as the translation does', () => {
+    const text = [
+      '$LAST=3',
+      '$INSTANCE= \\',
+      'vrrp_instance VI_${N} { \\',
+      '  # A comment. \\',
+      '  interface eth0 \\',
+      '  virtual_router_id $N \\',
+      '  @lb1 priority 150 \\',
+      '  virtual_ipaddress { \\',
+      '    ~SEQ(A, 20, -5, 10) 192.0.${N}.${A} \\',
+      '    ~LST({A, B}, {7, 24}, {8, 25}) 198.51.${N}.${A}/${B} \\',
+      '    ~LST(A, 1, 2) ~SEQ(B, 2) 10.${N}.${A}.${B} \\',
+      '  } \\',
+      '  virtual_ipaddress_excluded { \\',
+      '    ~SEQx(A, 9, 0xb) 2001:db8:${N}::${A} \\',
+      '  } \\',
+      '}',
+      '~SEQ(N, 2, $LAST) $INSTANCE',
+    ].join('\n');
+    const looped = planNodes({ lb1: text, lb2: text }).plan;
+    expect(looped.instances.flatMap(({ addresses }) => addresses)).toHaveLength(24);
+    for (const node of ['lb1', 'lb2']) expect(compareTextWithPlan(looped, node, text)).toEqual([]);
+    expect(compareTextWithPlan(looped, 'lb1', text.replace('0xb', '0xa'))).toHaveLength(2);
+  });
+
+  it('reports the file as unreadable if it has a random value or is missing', () => {
+    expect(compareTextWithPlan(plan, 'lb1', `priority \${_RANDOM}\n${pair.lb1}`)).toEqual(['unreadable']);
     expect(compareFileWithPlan(plan, 'lb1', join(folder, 'missing'))).toEqual(['unreadable']);
   });
 
@@ -229,7 +255,15 @@ it('preflight finds no difference between the keepalived.conf of a fixture and t
       const path = join(fixture.folder, file);
       // An absolute include would refer to the machine that runs this test.
       if (file === '' || /^[^#!\n]*include\w? +"?\//m.test(readFileSync(path, 'utf8'))) return [];
-      return { node: `${fixture.name} ${name}`, lines: compareFileWithPlan(plan, name, path) };
+      // One fixture uses ${_PWD} in the directory common, which the plan expects beside /etc/keepalived.
+      const assumedSettings = plan.assumedSettings?.map((one) => ({
+        ...one,
+        setting: one.setting.replace('/etc/common/', join(fixture.folder, 'common/')),
+      }));
+      return {
+        node: `${fixture.name} ${name}`,
+        lines: compareFileWithPlan({ ...plan, assumedSettings }, name, path),
+      };
     });
   });
   const compared = results.filter(({ lines }) => lines[0] !== 'unreadable');

@@ -74,6 +74,12 @@ describe.skipIf(!requireRoot('namespaces') || !requireTool('keepalived'))('the s
     },
   );
 
+  it('is found after a line that cannot be resolved, and in a definition of several lines', () => {
+    const before = `debug \${_RANDOM}\n$CHECK= \\\nvrrp_script c { \\\n${plainLine} \\\n}\n$CHECK\n`;
+    const code = `${writeConfiguration(renderVrrpInstance({ before }))}; store_secrets_of_commands; cat /var/lib/kp2pcm/secrets/*`;
+    expect(runOnNode(planCheck(plainLine), code)).toBe('Quince\n');
+  });
+
   it('is stored for root alone, follows a change of the file, and stays if the file loses it', () => {
     const show = 'check_secrets_of_commands; store_secrets_of_commands; cat /var/lib/kp2pcm/secrets/*';
     const files = [

@@ -143,9 +143,9 @@ describe.each([
   it.runIf(lvs === 'keepalived' || runsEverything).each([
     ['another weight', 'weight 3', 'weight 4', /node2 \S+keepalived\.conf:26\n/],
     [
-      'a loop',
+      'a random value',
       'global_defs',
-      '~SEQ(N, 1) \nglobal_defs',
+      '$N=${_RANDOM}\ndebug $N\nglobal_defs',
       /node2 has a keepalived\.conf that this script cannot read/,
     ],
   ])('preflight stops if the peer has %s', (_, from, to, place) => {
