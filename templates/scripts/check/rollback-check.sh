@@ -16,5 +16,9 @@ check_rollback_would_work() {
     esac
     is_clean=no
   done <<<"$rollback_obstacles"
-  if [[ $is_clean == yes ]]; then report_passed_check "keepalived.conf on ${reachable_nodes[*]} is ready for a rollback"; fi
+  if [[ ${reachable_nodes[*]} != "${nodes[*]}" ]]; then
+    say "note    keepalived.conf was not compared between all nodes, so a rollback may find a split brain. Run: kp2pcm run check.sh"
+  elif [[ $is_clean == yes ]]; then
+    report_passed_check "keepalived.conf is ready for a rollback"
+  fi
 }

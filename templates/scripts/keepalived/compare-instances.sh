@@ -16,9 +16,9 @@ compare_vrrp_instances() {
         if (!((node, "unchanged") in has)) changed = 1
         if ((node, "unreadable") in has) unreadable = unreadable " " node
         for (number = 1; (node, number, "name") in set; number++)
-          for (later = at + 1; later <= count; later++) compare(node, number, nodes[later], find_partner(node, number, nodes[later]))
+          for (other = 1; other <= count; other++) if (other != at) compare(node, number, nodes[other], find_partner(node, number, nodes[other]))
       }
-      if (changed && unreadable != "") print "doubt keepalived.conf on" unreadable " is missing or has loops or definitions that this script cannot read"
+      if (changed && unreadable != "") print "doubt keepalived.conf on" unreadable " is missing, or has a line that this script cannot resolve"
     }'
 }
 
@@ -101,7 +101,8 @@ print_instance_comparison() {
       if (!found) print "split keepalived.conf on " node " lacks the address of " other " in unicast_peer of " get(node, number, "name")
     }
     function compare(node, number, other, partner, name, keys, at, one, two, list, shared) {
-      if (!partner) return
+      if (!partner || (other, partner, node, number) in compared) return
+      compared[node, number, other, partner]
       name = get(node, number, "name")
       for (at = split("mcast_dst_ip transport advert_int auth_pass auth_type version virtual_router_id", keys, " "); at > 0; at--) {
         one = get(node, number, keys[at]); two = get(other, partner, keys[at])

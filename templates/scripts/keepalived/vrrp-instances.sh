@@ -6,8 +6,8 @@
 #   network PREFIX INTERFACE         A network to which the node is connected.
 #   mounts                           A notify script mounts something.
 #   tolerant                         This Keepalived accepts adverts with other VIPs than its own, as since 2.3.3.
-#   unchanged                        The files *.conf in /etc/keepalived are as in the backup.
-#   unreadable                       The file is missing or has loops. Lines "mentions ADDRESS" replace the instances.
+#   unchanged                        The files *.conf in /etc/keepalived mean the same as in the backup.
+#   unreadable                       The file is missing or cannot be resolved. Lines "mentions ADDRESS" replace the instances.
 # A password is replaced by the beginning of its checksum with SALT. That is enough to compare the nodes.
 node_describe_vrrp_instances() { # UNIT BACKUP-DIRECTORY SALT VIP...
   local lines line release
@@ -15,11 +15,10 @@ node_describe_vrrp_instances() { # UNIT BACKUP-DIRECTORY SALT VIP...
   ip -o route show proto kernel scope link | awk '{ print "network", $1, $3 }'
   release=$({ keepalived --version 2>&1 || true; } | sed -nE '1s/^Keepalived v([0-9.]+).*/\1/p')
   if printf '%s\n' 2.3.3 "$release" | sort -CV; then echo tolerant; fi
-  if (cd "$2/$this_node" && find etc/keepalived -name '*.conf' -type f -exec sha256sum {} +) 2>/dev/null |
-    (cd / && sha256sum --check --status) 2>/dev/null; then echo unchanged; fi
+  if lines=$(node_sum_up_configuration "$2/$this_node") && [[ $lines == "$(node_sum_up_configuration /)" ]]; then echo unchanged; fi
   if ! lines=$(node_list_keepalived_lines "$1"); then
     echo unreadable
-    # The backup has the output of `ip addr` from before the migration, and so the VIPs that a loop has made.
+    # The backup has the output of `ip addr` from before the migration, and so the VIPs that a variable has made.
     grep -RhowsiF -f <(printf '%s\n' "${@:4}") /etc/keepalived "$2"/*/addresses | sort -u | sed 's/^/mentions /' || true
     return 0
   fi
@@ -33,12 +32,20 @@ node_describe_vrrp_instances() { # UNIT BACKUP-DIRECTORY SALT VIP...
   done
 }
 
+# Prints a checksum of the files *.conf without their comments and priorities.
+node_sum_up_configuration() { # ROOT-DIRECTORY
+  cd "$1/etc/keepalived" 2>/dev/null &&
+    find -L . -name '*.conf' -type f -print0 | sort -z | xargs -0r sed -E '/^\s*([#!]|priority\s[^{}]*$|$)/d' | sha256sum
+}
+
 # Reads the output of node_list_keepalived_lines. Prints the notify commands, and the scripts that they run.
 node_print_notify_code() {
-  local program rest
-  awk -F '\t' '$NF ~ /^notify(_master)? / { print $NF }' | sort -u | while read -r _ program rest; do
-    printf '%s\n' "$program $rest"
-    if [[ -f $program ]]; then grep -Is '' "$program" || true; fi
+  local word words
+  awk -F '\t' '$NF ~ /^notify(_master)? / { gsub(/[\047;]/, " "); print $NF }' | sort -u | while read -ra words; do
+    printf '%s\n' "${words[*]}"
+    for word in "${words[@]}"; do
+      if [[ $word == /* && -f $word ]]; then grep -Is '' "$word" || true; fi
+    done
   done
 }
 

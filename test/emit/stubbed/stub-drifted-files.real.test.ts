@@ -126,7 +126,10 @@ describe('the comparison', () => {
       /^plan\(\) \{$/m,
       '$&\n  pcs resource create disk ocf:heartbeat:Filesystem',
     );
-    for (const world of [notified, planned])
+    planned.writeFile('take-over', 'mount /dev/sdb1 /data\n');
+    const shell = `notify_master "/bin/bash ${join(planned.folder, 'take-over')}"`;
+    const scripted = simulateNodes({ lb1: render({ lines: shell }), lb2: render({ id: 2 }) });
+    for (const world of [notified, planned, scripted])
       expect(listObstacles(world, '', false).join()).toContain('could mount a disk on two nodes');
   });
 
@@ -140,16 +143,24 @@ describe('the comparison', () => {
     expect(listObstacles(writeFiles(world, { lb1: file, lb2: file }), changed)).toEqual([]);
   });
 
-  it('accepts files with loops only while they are as in the backup', () => {
-    const file = `~SEQ(n, 10, 10) $VIP=192.0.2.\${n}\n${render({ addresses: ['$VIP'] })}`;
+  it.each(['lb1', 'lb2'])('finds a second instance for a VIP on %s', (node) => {
+    const files = { lb1: render(), lb2: render(), [node]: render() + render({ id: 2 }) };
+    expect(listObstacles(simulateNodes(files))).toEqual([
+      expect.stringMatching(/^loss .* virtual_router_id /),
+    ]);
+  });
+
+  it('accepts files that it cannot resolve only while they mean the same as in the backup', () => {
+    const file = render({ priority: 100, lines: 'garp_master_delay ${_RANDOM 1 5}' });
     const world = simulateNodes({ lb1: file, lb2: file });
-    world.editScript('rollback.sh', /\(cd \/ && sha256sum/, '(cd "$STUB_WORLD/root-$STUB_NODE" && sha256sum');
+    world.editScript('rollback.sh', /configuration \/\)/, 'configuration "$STUB_WORLD/root-$STUB_NODE")');
     for (const node of ['lb1', 'lb2'])
       for (const root of [`root-${node}`, `work/backup/${node}`])
         world.writeFile(`${root}/etc/keepalived/keepalived.conf`, file);
     world.writeFile('work/backup/lb1/addresses', '2: eth0 inet 192.0.2.10/24\n');
+    world.writeFile('root-lb2/etc/keepalived/keepalived.conf', `# Lower.\n${file.replace('100', '90')}`);
     expect(listObstacles(world)).toEqual([]);
-    world.writeFile('root-lb2/etc/keepalived/keepalived.conf', `${file}\n`);
+    world.writeFile('root-lb2/etc/keepalived/more.conf', 'global_defs {\nvrrp_version 3\n}\n');
     expect(listObstacles(world)).toEqual([expect.stringMatching(/^doubt keepalived\.conf on lb1 lb2 /)]);
   });
 
