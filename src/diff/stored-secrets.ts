@@ -11,6 +11,12 @@ import type { Plan } from '../plan/plan.ts';
 export function hideSecretsOfStoredPlans<Value>(value: Value, plans: readonly Plan[]): Value {
   const sources = plans.flatMap((plan) => [
     ...listCommands(plan).flatMap(listPatternsOfSecrets),
+    // plan.json has the user and the group of a script in two fields.
+    ...(plan.scripts ?? []).flatMap(({ path, user = '', group = '' }) =>
+      maskPasswordsInArguments([path, user, group])[2] === group
+        ? []
+        : `(group${otherCharacter}+?)${matchInAnyQuoting(group)}`,
+    ),
     ...(plan.maskedWords ?? []).map((word) => `()${matchInAnyQuoting(word)}`),
   ]);
   if (sources.length === 0) return value;

@@ -14,7 +14,7 @@ import { isReleaseAtLeast, type Release } from '../../grammar/source/release.ts'
 import { computeShortHash } from '../text/short-hash.ts';
 import { maskInCopies } from './masking/secrets-in-code.ts';
 import { isMessageCommand, isRedirection, type ScriptRun, unknownText } from './scripts/script-run.ts';
-import { commandContainsPassword, maskedSecret, maskPasswordsInArguments } from './secrets.ts';
+import { commandContainsPassword, isDistinctive, maskedSecret, maskPasswordsInArguments } from './secrets.ts';
 import { parseScriptLine } from './tracking/vrrp-script.ts';
 
 /** Replaces a secret in a word that Keepalived passes to no program. A placeholder adds eight digits to it. */
@@ -34,9 +34,9 @@ export interface HiddenCommand {
   readonly at: Span;
 }
 
-/** Matches the place of a command, or of the URL of a health check. */
+/** Matches the place of a command, of a tracked process, or of the URL of a health check. */
 const placeOfCommand =
-  / > (?:script|\w+_script|notify(?!_fifo\b)\w*|misc_path|quorum_(?:up|down)|url > path)$/;
+  / > (?:script|\w+_script|notify(?!_fifo\b)\w*|misc_path|quorum_(?:up|down)|process|url > path)$/;
 
 /** Keepalived's health checker reads these lines from a file, into which a node copies its own command as a whole. */
 const placeOfChecker = /^virtual_server |_fifo_script\b/;
@@ -108,11 +108,15 @@ function listCommandLines({ lines }: LogicalText, release: Release): CommandLine
     const count = (counts.get(path) ?? 0) + 1;
     counts.set(path, count);
     const place = count > 1 ? `${path} #${count}` : path;
-    if (keyword !== 'path') return { line, keyword, place, ...parseScriptLine(text, release) };
-    const url = /^"[^"]*"|^[^\s"]+/.exec(value)?.[0].replaceAll('"', '');
-    return { line, keyword, place, argv: url === undefined ? [] : [url], rest: [] };
+    if (!takesPlainWords(keyword)) return { line, keyword, place, ...parseScriptLine(text, release) };
+    const words = (value.match(/"[^"]*"|[^\s"]+|".*/g) ?? []).map((word) => word.replace(/^"(.*)"$/s, '$1'));
+    const argv = words.slice(0, keyword === 'path' ? 1 : undefined);
+    return { line, keyword, place, argv: argv.some((word) => word.includes('"')) ? [] : argv, rest: [] };
   });
 }
+
+/** Keepalived does not split the words of these lines as it splits a command. */
+const takesPlainWords = (keyword: string): boolean => keyword === 'path' || keyword === 'process';
 
 /** No keyword is nested deeper. The limit keeps a file with thousands of open braces from taking minutes. */
 const deepestBlock = 8;
@@ -129,10 +133,7 @@ function describeBlock(head: string): string {
 function listKnownSecrets({ lines }: LogicalText, commands: readonly CommandLine[]): string[] {
   const vrrpPasswords = lines.flatMap(({ text }) => /^auth_pass\s+"?([^\s"]+)/.exec(text)?.[1] ?? []);
   const recognised = commands.flatMap(({ argv }) => listSecretsInArguments(argv));
-  // A password such as `nginx`, `8080` or `k8s-vip` is an ordinary word elsewhere.
-  return [...new Set([...vrrpPasswords, ...recognised])].filter(
-    (secret) => secret.length >= 6 && !/^(?:[A-Z]?[a-z_]+|[A-Z_]+|[a-z\d]+(?:[.-][a-z\d]+)+)$/.test(secret),
-  );
+  return [...new Set([...vrrpPasswords, ...recognised])].filter(isDistinctive);
 }
 
 function listSecretsInArguments(argv: readonly string[]): string[] {
@@ -231,7 +232,7 @@ function formatArguments(
   rest: readonly string[],
   release: Release,
 ): string {
-  if (keyword === 'path') return argv.length > 0 ? `"${argv[0]}"` : `"${unusedSecret}`;
+  if (takesPlainWords(keyword)) return argv.map((word) => `"${word}"`).join(' ') || `"${unusedSecret}`;
   if (!isReleaseAtLeast(release, '2.0.6')) {
     const isRunByShell = !isReleaseAtLeast(release, '2.0.0') && argv[0] === '/bin/sh' && argv[1] === '-c';
     return [`"${argv.slice(isRunByShell ? 2 : 0).join(' ')}"`, ...rest].join(' ');

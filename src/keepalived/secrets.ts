@@ -251,6 +251,12 @@ export function maskCommandPasswords(line: string): string {
   return passwordForms.reduce((text, { pattern }) => text.replace(pattern, `$1${maskedSecret}`), line);
 }
 
+/** A password such as `nginx`, `8080` or `k8s-vip` is an ordinary word elsewhere. Masking it there would reveal it. */
+export function isDistinctive(secret: string): boolean {
+  if (/^(?=.*[a-z])(?=.*\d)[a-z\d-]{10,}$/.test(secret)) return true;
+  return secret.length >= 6 && !/^(?:[A-Z]?[a-z_]+|[A-Z_]+|[a-z\d]+(?:[.-][a-z\d]+)+)$/.test(secret);
+}
+
 export function commandContainsPassword(text: string): boolean {
   return maskCommandPasswords(text) !== text;
 }

@@ -257,7 +257,7 @@ export const pacemakerFindings = defineMessageTypes({
   secretCannotBeInserted: `KP399 error: the cluster cannot insert a password here
     kp2pcm writes no password of a command into its output, and only migrate.sh stores passwords on the nodes.
     They can be arguments of checks, notify scripts and other commands, and parts of the URL of Keepalived’s health checker.
-    They cannot be in the path of a program, in the files of ldirectord, or in the output for other tools.`,
+    They cannot be in the path of a program, in a tracked process, in the files of ldirectord, or in the output for other tools.`,
   scriptAsksForKeepalived: `KP386 warning: a check tests whether Keepalived is running
     Keepalived runs its checks itself, so such a check always succeeds under Keepalived.
     The cutover stops Keepalived, and Pacemaker then runs the check. The check fails on all nodes,

@@ -65,9 +65,7 @@ export function reportSecretsOfCommands(plan: PlanBody, readings: Readings): Dia
       report(pacemakerFindings.secretCannotBeInserted, {
         summary: `the cluster cannot insert the password of ${nameKeyword(place)}`,
         at,
-        help: plan.balancers?.some(({ keeper }) => keeper === 'ldirectord')
-          ? 'use --lvs keepalived, or translate a file that names a script on the nodes instead'
-          : 'move the command into a script on the nodes, and translate a file that names this script',
+        help: adviseOnRefusedSecret(plan, place),
       }),
     );
   const [first, ...others] = commands.filter(isUsed);
@@ -82,6 +80,14 @@ export function reportSecretsOfCommands(plan: PlanBody, readings: Readings): Dia
         .map(({ at }) => ({ text: 'this command also contains a password', at })),
     }),
   ];
+}
+
+function adviseOnRefusedSecret({ balancers }: PlanBody, place: string): string {
+  if (nameKeyword(place) === 'process')
+    return 'translate a copy in which this line ends before the password, with param_match initial; migrate.sh then needs --accept-differences';
+  return balancers?.some(({ keeper }) => keeper === 'ldirectord')
+    ? 'use --lvs keepalived, or translate a file that names a script on the nodes instead'
+    : 'move the command into a script on the nodes, and translate a file that names this script';
 }
 
 function nameKeyword(place: string): string {

@@ -95,10 +95,40 @@ it('a marker in the path of a program is refused, because preflight must find th
   expect(listDiagnosticCodes(translateNodes(pairWithCheck('/opt/KP2PCM_MASKED/probe')))).toContain('KP399');
 });
 
+it('a password in a tracked process is refused, and the advised copy is not', () => {
+  const translateWith = (lines: string) =>
+    translateNodes(
+      renderVrrpPair({ lines: 'track_process {\np\n}', before: `vrrp_track_process p {\n${lines}\n}\n` }),
+    );
+  const refused = translateWith('process /opt/server --port 1 --password Quince1');
+  expect([refused.plan, listDiagnosticCodes(refused).includes('KP399')]).toEqual([undefined, true]);
+  expect(translateWith('process /opt/server --port 1 --password\nparam_match initial').plan).toBeDefined();
+});
+
+it('a password with hyphens is a secret in each command that repeats it', () => {
+  const { plan } = planNodes(
+    renderVrrpPair({
+      lines: 'notify_master "/opt/a --token quince-tree-42"\nnotify_backup "/opt/b quince-tree-42"',
+    }),
+  );
+  expect(JSON.stringify(plan)).not.toContain('quince');
+});
+
+it('a comparison does not show a secret that a stored plan has as the group of a script', () => {
+  const { plan } = planNodes(renderVrrpPair({ lines: 'notify_master /opt/tell' }));
+  const scripts = plan.scripts?.map((script) => ({ ...script, user: '--token', group: 'Quince1' }));
+  const [before, after] = [{ ...plan, scripts }, plan].map((one) => ({
+    plan: one,
+    artefacts: emitArtefacts(one).filter(({ name }) => name === 'plan.json'),
+  }));
+  expect(JSON.stringify(before)).toContain('Quince1');
+  expect(JSON.stringify(compareBundles(before, after))).not.toContain('Quince');
+});
+
 it('a marker outside of a command is refused', () => {
-  const before = 'vrrp_track_process p {\nprocess "server KP2PCM_MASKED"\n}\n';
+  const before = 'track_file f {\nfile /run/KP2PCM_MASKED\n}\n';
   expect(
-    listDiagnosticCodes(translateNodes(renderVrrpPair({ before, lines: 'track_process {\np\n}' }))),
+    listDiagnosticCodes(translateNodes(renderVrrpPair({ before, lines: 'track_file {\nf\n}' }))),
   ).toContain('KP684');
 });
 

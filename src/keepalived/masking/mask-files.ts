@@ -4,7 +4,7 @@ import { factsFileName } from '../node-facts.ts';
 import type { ReadInput } from '../node-input.ts';
 import { readNodeConfigurations } from '../read-nodes.ts';
 import { isMessageCommand, isRedirection, unknownText } from '../scripts/script-run.ts';
-import { listVariablesUsedAsPasswords } from '../secrets.ts';
+import { isDistinctive, listVariablesUsedAsPasswords } from '../secrets.ts';
 import { commandKeyword } from '../shown-arguments.ts';
 import { shownCharacters } from '../shown-source.ts';
 import { findSecretsInLine, type KnownSecrets, maskInCopies, splitAtSecrets } from './secrets-in-code.ts';
@@ -197,9 +197,4 @@ function findKnownSecrets(
     values: new Set([...[...written].filter(isDistinctive), ...passedOn]),
     guesses: new Set([...written, ...passedOn].filter((value) => !introduced.has(value))),
   };
-}
-
-/** A password such as `nginx`, `8080` or `k8s-vip` is an ordinary word elsewhere. Masking it there would reveal it. */
-function isDistinctive(secret: string): boolean {
-  return secret.length >= 6 && !/^(?:[A-Z]?[a-z_]+|[A-Z_]+|[a-z\d]+(?:[.-][a-z\d]+)+)$/.test(secret);
 }
