@@ -126,6 +126,13 @@ describe('nothing is written, and the advised option works, if', () => {
       'note[KP476]',
     ],
     ['the kept file has gone', ['--companion', 'a.yaml'], () => rmSync(path('a.yaml')), [], 'error[KP475]'],
+    [
+      'the record of --quorum is damaged',
+      ['--quorum', 'stop'],
+      () => replaceHeader('# kp2pcm 1.0.0'),
+      [],
+      'error[KP475]',
+    ],
     ['the record is damaged', device, () => replaceHeader('# kp2pcm 1.0.0'), [], 'error[KP475]'],
   ])('%s', async (_, options, change, added, message) => {
     writeNodes();

@@ -41,12 +41,25 @@ export function reportLostCompanion(plan: Plan, { options, io }: Session, isFoun
 }
 
 /** For a directory without a usable record of its options, reports each protection that the new plan lacks. */
-export function reportLostProtection(earlier: Plan, plan: Plan, { unset, fencing }: Options): Diagnostic[] {
+export function reportLostProtection(
+  earlier: Plan,
+  plan: Plan,
+  { unset, fencing, quorum }: Options,
+): Diagnostic[] {
   const reportOption = (what: string, flag: string, value: string) =>
     report(commandLineFindings.settingLost, {
       summary: `the plan in the output directory has ${what}, but kp2pcm.sha256 does not record its options`,
       help: `give all its options again, such as --${flag} ${value}; to remove that one, add --unset ${flag}`,
     });
+  // Without an option, the policy follows from the nodes, the quorum device and the fencing.
+  const isQuorumLost =
+    earlier.cluster.quorumPolicy !== 'ignore' &&
+    plan.cluster.quorumPolicy === 'ignore' &&
+    earlier.nodes.length === plan.nodes.length &&
+    earlier.cluster.fencing === 'none' &&
+    !earlier.cluster.quorumDevice &&
+    !quorum &&
+    !unset?.includes('quorum');
   return [
     ...(earlier.cluster.quorumDevice && !plan.cluster.quorumDevice && !unset?.includes('quorumDevice')
       ? [reportOption('a quorum device', 'quorum-device', 'HOST')]
@@ -54,5 +67,6 @@ export function reportLostProtection(earlier: Plan, plan: Plan, { unset, fencing
     ...(earlier.cluster.watchdog && !plan.cluster.watchdog && !fencing && !unset?.includes('fencing')
       ? [reportOption('a watchdog', 'fencing', 'watchdog')]
       : []),
+    ...(isQuorumLost ? [reportOption('a quorum policy', 'quorum', earlier.cluster.quorumPolicy)] : []),
   ];
 }
