@@ -1,3 +1,4 @@
+import { groupByKey } from '../../../collections/group-by-key.ts';
 import { getResourceLookupTables } from '../../../plan/contents.ts';
 import { hasRedundantCorosyncLinks } from '../../../plan/downtime-by-event.ts';
 import type { Plan, PlanInstance } from '../../../plan/plan.ts';
@@ -8,13 +9,14 @@ import type { Plan, PlanInstance } from '../../../plan/plan.ts';
  */
 export function canVipStayOnCutOffNode(plan: Plan): boolean {
   const { unlinkedInterfaces = [] } = plan.cluster;
+  const listVrrpInterfaces = indexVrrpInterfaces(plan);
   return plan.instances.some(
     (instance) =>
       instance.nodes.length > 1 &&
       !hasPingCheck(plan, instance) &&
       instance.nodes.some(({ node }) => {
         // A sync group on several networks stayed where it was, because its other instances still got adverts.
-        const [network, ...others] = listVrrpInterfaces(plan, instance, node);
+        const [network, ...others] = listVrrpInterfaces(instance, node);
         if (network === undefined || others.length > 0) return false;
         const hasVip = instance.addresses.some(({ interfaces }) => interfaces[node] === network);
         return hasVip && (hasRedundantCorosyncLinks(plan) || unlinkedInterfaces.includes(network));
@@ -22,17 +24,21 @@ export function canVipStayOnCutOffNode(plan: Plan): boolean {
   );
 }
 
-function listVrrpInterfaces(
-  { assumedSettings = [] }: Plan,
-  { instances }: PlanInstance,
-  node: string,
-): Set<string> {
-  return new Set(
-    assumedSettings.flatMap(({ setting, node: owner = node }) => {
-      const [, instance = '', name = ''] = /^vrrp_instance (\S+) > interface (\S+)/.exec(setting) ?? [];
-      return owner === node && instances.includes(instance) ? name : [];
-    }),
-  );
+/** Returns a function that lists the interfaces on which the instances of a group send their adverts on a node. */
+function indexVrrpInterfaces({
+  assumedSettings = [],
+}: Plan): (group: PlanInstance, node: string) => Set<string> {
+  const settings = assumedSettings.flatMap(({ setting, node }) => {
+    const [, instance, name] = /^vrrp_instance (\S+) > interface (\S+)/.exec(setting) ?? [];
+    return instance === undefined || name === undefined ? [] : { instance, name, node };
+  });
+  const byInstance = groupByKey(settings, ({ instance }) => instance);
+  return ({ instances }, node) =>
+    new Set(
+      instances
+        .flatMap((instance) => byInstance.get(instance) ?? [])
+        .flatMap(({ name, node: owner = node }) => (owner === node ? name : [])),
+    );
 }
 
 /** Matches ping as a program, but not as the argument in `redis-cli ping`. */
