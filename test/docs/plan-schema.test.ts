@@ -26,12 +26,17 @@ const syncedFiles = planNodes(
 
 const galera = planNodes(renderVrrpPair({ lines: 'notify_fault /opt/galera-alarm' })).plan;
 
+const repeatedPassword = planNodes(
+  renderVrrpPair({ lines: 'notify "/opt/tell pool"\nauthentication {\nauth_type PASS\nauth_pass pool\n}' }),
+).plan;
+
 /** The plans of all fixtures after a round trip through JSON, as a program that reads plan.json would see them. */
 const plans = [
   ...getFixturePlans(),
   ['a database with a watchdog', protectedDatabase] as const,
   ['copied files', syncedFiles] as const,
   ['Galera', galera] as const,
+  ['a word that is also the VRRP password', repeatedPassword] as const,
 ].map(([name, plan]) => ({
   name,
   plan: JSON.parse(JSON.stringify(plan)),

@@ -42,7 +42,9 @@ describe('an `accepted` entry that quotes the first line of a warning from an ea
         const entry = { message: { value: code, at }, about, reason: 'reviewed' };
         return findAcceptedWarnings(diagnostics, [entry]).size === 0;
       });
-      expect(unmatched).toMatchObject(corrected.filter((warning) => warning.fixture === name));
+      expect(unmatched.toSorted((one, other) => one.code.localeCompare(other.code))).toMatchObject(
+        corrected.filter((warning) => warning.fixture === name),
+      );
     },
   );
 });

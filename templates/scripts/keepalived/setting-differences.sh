@@ -15,7 +15,8 @@ node_list_setting_differences() { # UNIT ASSUMED-SETTINGS
       has[side[count], block[count]]; value[side[count], block[count], word[1]] = word[2]
       if (word[1] ~ /^track_/) tracked[word[3]]
       if (NF == 1 && word[1] ~ /^track_/) entry[count] = word[3]
-      if (NF == 1 && block[count] ~ /script|track/) defined[substr(block[count], index(block[count], " ") + 1)] = block[count]
+      if (NF == 1 && block[count] ~ /script|track/)
+        defined[substr(block[count], index(block[count], " ") + 1)] = block[count]
       if (NF == 1) owner[text[count]] = block[count]
       if (NF == 1 && index($0, "********")) secret[block[count], word[1]] = 1
     }
@@ -35,7 +36,8 @@ node_list_setting_differences() { # UNIT ASSUMED-SETTINGS
     function has_weight(name, at, weight) {
       for (at in entry) {
         if (block[at] != name && block[at] != owner["group > " substr(name, 15)]) continue
-        weight = ("plan", defined[entry[at]], "weight") in value ? value["plan", defined[entry[at]], "weight"] : keyword[at] == "track_file"
+        weight = keyword[at] == "track_file"
+        if (("plan", defined[entry[at]], "weight") in value) weight = value["plan", defined[entry[at]], "weight"]
         if (match(text[at], / weight /)) weight = substr(text[at], RSTART + RLENGTH)
         if (weight + 0) return 1
       }
@@ -47,7 +49,8 @@ node_list_setting_differences() { # UNIT ASSUMED-SETTINGS
       if (own > given ? lower || !stays("node", local) : own < given && !lower && !stays("plan", name))
         print "this node has: " local " > priority " own ", but the plan assumes " (lower ? "less than " : "") given
       if (stays("plan", name) && !stays("node", local) && has_weight(name))
-        print "the plan assumes: " name " > nopreempt. Without it, a weight moves the VIPs here, which the cluster would not do (KP304)."
+        print "the plan assumes: " name " > nopreempt. Without it, a weight moves the VIPs here,",
+          "which the cluster would not do (KP304)."
     }
     END {
       match_names("virtual_router_id"); match_names("group")

@@ -48,7 +48,7 @@ it.skipIf(!requireTool('crm_attribute')).each([
   const { output } = world.callScriptFunctions(
     'migrate.sh',
     `changing=yes keeps_properties= NEW_CIB=$STUB_WORLD/before.xml; is_cluster_created_by_migration() { ${isOwnCluster}; }
-    cibadmin --empty >"$NEW_CIB"
+    command cibadmin --empty >"$NEW_CIB"
     CIB_file=$NEW_CIB crm_attribute --type crm_config --name stonith-enabled --update true
     CIB_file=$NEW_CIB crm_attribute --type crm_config --name no-quorum-policy --update freeze
     set_cluster_properties stonith-enabled=false dc-deadtime=3s no-quorum-policy=ignore; echo "queued: \${queued[*]:6}"`,

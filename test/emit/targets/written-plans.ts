@@ -3,10 +3,12 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import { getFixturePlans } from '../../docs/fixture-plans.ts';
 import { samplePlans } from '../sample-plans.ts';
 
-/** All sample plans and fixture plans, each with its name. */
+/** The sample plans and fixture plans, each with its name. The formats for other tools refuse a command with a secret. */
 export const allPlans: readonly (readonly [name: string, plan: Plan])[] = [
   ...Object.entries(samplePlans).map(([name, plan]) => [`sample ${name}`, plan] as const),
-  ...getFixturePlans(),
+  ...getFixturePlans()
+    .entries()
+    .filter(([, plan]) => !plan.commandsWithSecrets),
 ];
 
 /** Renders a plan in a target format. Throws if the format cannot represent the plan. */

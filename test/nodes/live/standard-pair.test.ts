@@ -62,7 +62,7 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
     expect(plan.nodes).toMatchObject([{ addresses: ['192.0.2.1'] }, { addresses: ['192.0.2.2'] }]);
     expect(await cluster.run('lb1', 'keepalived --version 2>&1')).toContain(`v${plan.release} `);
     const { stderr, sudoPrompts } = await workstation.kp2pcm('collect', ...workstation.logins);
-    expect(stderr).toMatch(/^web-1\/: 4 files unchanged.*\nweb-2\/: 4 files unchanged/);
+    expect(stderr).toMatch(/^web-1\/: 4 files unchanged.*\nweb-2\/: 4 files unchanged/m);
     expect(sudoPrompts).toBe(1);
   });
 
@@ -125,7 +125,7 @@ describe.skipIf(!canRunClusterTests())('an active/active pair on company nodes, 
     const { exitCode, stderr } = await workstation.tryKp2pcm(['run', 'migration/rollback.sh']);
     expect([exitCode, stderr]).toEqual([
       1,
-      expect.stringContaining('keepalived.conf on lb2 lacks 192.0.2.61,'),
+      expect.stringContaining('keepalived.conf on lb2.example.com lacks 192.0.2.61,'),
     ]);
     await cluster.runOnAll(
       "sed -i '/192.0.2.60.24 dev eth0/a 192.0.2.61/24 dev eth0' /etc/keepalived/keepalived.conf",
