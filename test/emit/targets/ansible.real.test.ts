@@ -6,7 +6,7 @@ import { runsEverything } from '../../all-inputs.ts';
 import { requireTool } from '../../require-tool.ts';
 import { hostileTexts } from '../sample-plans.ts';
 import { parseAnsibleVariables } from './ansible-variables.ts';
-import { allPlans, renderTarget } from './written-plans.ts';
+import { renderTarget, writablePlans } from './written-plans.ts';
 
 const pyYamlProgram = `
 import json, sys, yaml
@@ -58,7 +58,7 @@ describe.skipIf(!requireTool('python3'))('PyYAML', () => {
   });
 
   it('parses ha_cluster.yml to the same values as the YAML parser of the other tests', () => {
-    const plans = allPlans.filter(([name]) => runsEverything || /^(?:sample |hostile\/)/.test(name));
+    const plans = writablePlans.filter(([name]) => runsEverything || /^(?:sample |hostile\/)/.test(name));
     const files = plans.map(([, plan]) => renderTarget(plan, 'ha_cluster.yml'));
     expect(parseWithPyYaml(files)).toEqual(files.map(parseAnsibleVariables));
   });

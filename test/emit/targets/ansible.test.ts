@@ -6,12 +6,12 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import { parseVariablesForShell } from './ansible-variables.ts';
 import { normalisePlan } from './cib-content.ts';
 import { roleVariablesSchema } from './ha-cluster-role.ts';
-import { allPlans, renderTarget } from './written-plans.ts';
+import { renderTarget, writablePlans } from './written-plans.ts';
 
 const validate = new Ajv2020({ allErrors: true, strict: true }).compile(roleVariablesSchema);
 
 describe('ha_cluster.yml', () => {
-  it.each(allPlans)(
+  it.each(writablePlans)(
     'uses only documented variables of the Ansible role, and matches the plan: %s',
     (_, completePlan) => {
       const text = renderTarget(completePlan, 'ha_cluster.yml');

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { addParametersForNewerAgents } from '../../../src/emit/commands/release-parameters.ts';
 import { normaliseCib, normalisePlan } from './cib-content.ts';
-import { allPlans, renderTarget } from './written-plans.ts';
+import { renderTarget, writablePlans } from './written-plans.ts';
 
 describe('cib.xml', () => {
-  it.each(allPlans)('has the properties, resources and constraints of the plan: %s', (_, plan) => {
+  it.each(writablePlans)('has the properties, resources and constraints of the plan: %s', (_, plan) => {
     expect(normaliseCib(renderTarget(plan, 'cib.xml'))).toEqual(
       normalisePlan(addParametersForNewerAgents(plan)),
     );
@@ -13,7 +13,7 @@ describe('cib.xml', () => {
 
 describe('configure.crm', () => {
   it('is generated without an error for every test plan', () => {
-    for (const [name, plan] of allPlans)
+    for (const [name, plan] of writablePlans)
       expect(() => renderTarget(plan, 'configure.crm'), name).not.toThrow();
   });
 });

@@ -9,7 +9,7 @@ import { requireRoot, requireTool } from '../../require-tool.ts';
 import { normaliseCib, normalisePlan } from './cib-content.ts';
 import { selectRepresentativePlans } from './covering-plans.ts';
 import { Machine } from './machine.ts';
-import { allPlans, renderTarget } from './written-plans.ts';
+import { renderTarget, writablePlans } from './written-plans.ts';
 
 const hasPrerequisites =
   ['pcs', 'crm', 'cibadmin', 'crm_verify'].every(requireTool) &&
@@ -20,7 +20,7 @@ const machine = new Machine(folder);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe.skipIf(!hasPrerequisites)('with the real Pacemaker tools,', () => {
-  const plans = selectRepresentativePlans(allPlans);
+  const plans = selectRepresentativePlans(writablePlans);
 
   it.each(plans)('the pcs commands build the configuration of the plan in an empty CIB: %s', (_, plan) => {
     expect(normaliseCib(machine.buildCibWithPcs(plan).cib)).toEqual(normalisePlan(plan));
