@@ -79,7 +79,7 @@ export function writeScriptCommand(name: ScriptName, plan: Plan): string {
   };
   if (!plan.plain) return `${run} ${name} ${options[name]} 2>&1`;
   // The plain script has no option that accepts a risk.
-  const acceptRisks = `sed -i '/^stop "the verdict forbids /d' migrate.sh`;
+  const acceptRisks = `sed -i 's/^open_risks=.*/open_risks=/' migrate.sh`;
   if (name === 'migrate.sh') return `${acceptRisks}\n${writeAnsweredPlainMigration(`${run} migrate.sh`)}`;
   return `echo yes | ${run} ${quoteText(`${getStateDirectoryPath(plan)}/${name}`)} 2>&1`;
 }
