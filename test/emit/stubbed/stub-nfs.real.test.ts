@@ -1,5 +1,5 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readlinkSync, renameSync, symlinkSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
@@ -40,10 +40,12 @@ beforeEach(() => {
       /(?<=node_(?:disable|restore)_nfs_server\(\) \{).*/g,
       ' set -- "${@:1:$#-1}" "${*: -1}-$this_node"',
     );
+    world.editScript(script, /(?<=== \/dev\/\* && ! -e )/, '$STUB_WORLD/$this_node');
     world.editScript(script, /=\/data\b/g, `=${world.folder}/data`);
     world.editScript(script, /\/run\/resource-agents(?=\})/g, '$STUB_WORLD/states');
   }
   for (const node of ['node1', 'node2', 'node3']) {
+    world.writeFile(`${node}/dev/sdb1`, '');
     world.writeFile(`${node}/etc/hosts`, '127.0.0.1 localhost');
     world.writeFile(`${node}/var/lib/nfs/sm/client`, '');
   }
@@ -80,11 +82,15 @@ it('the cutover stops if Keepalived has mounted the disk on a second node since 
 });
 
 describe('the preflight for an NFS server', () => {
-  function runPreflight() {
-    const { output, status } = callScriptOnActiveNode('migrate.sh', 'check_nfs_server; exit "$problems"');
-    // Remove the message that /dev/sdb1 does not exist, because a test machine does not have the shared disk.
-    return { status, output: output.replace(/^.* the device \/dev\/sdb1 does not exist\..*\n/gm, '') };
-  }
+  const runPreflight = () => callScriptOnActiveNode('migrate.sh', 'check_nfs_server; exit "$problems"');
+
+  it('stops at a standby that lacks the disk', () => {
+    rmSync(join(world.folder, 'node3/dev/sdb1'));
+    expect(runPreflight()).toEqual({
+      status: 1,
+      output: expect.stringMatching(/node3: the device \/dev\/sdb1 does not exist[\s\S]*--accept-risk KP780/),
+    });
+  });
 
   it('accepts a server that runs as planned, and changes nothing', () => {
     world.writeFile('fstab-options', 'noatime,noauto\n');
@@ -140,7 +146,7 @@ describe('the preflight for an NFS server', () => {
   it.each([
     ['web1', /Write clients: web1\.example\.com in kp2pcm\.yaml/, 3],
     ['web1.example.com', /^(?![\s\S]*NFS client)/, 0],
-    ['web2', /the NFS client web2 does not resolve/, 0],
+    ['web2', /the NFS client web2 does not resolve[\s\S]*KP780/, 3],
   ])('compares the NFS client %s of an export with its canonical name', (client, message, problems) => {
     const { output, status } = callScriptOnActiveNode(
       'migrate.sh',
