@@ -50,8 +50,8 @@ it('preflight stops at a script that restarts Keepalived and names the line, but
     );
     const found = listPreflightWarnings(simulateNodesWithChangedPlan(() => ({ scripts })));
     expect(found.slice(0, 2)).toEqual([
-      expect.stringContaining(`lb1: ${path}:2 stops Keepalived`),
       expect.stringContaining(`lb1: ${path}:3 starts Keepalived`),
+      expect.stringContaining(`lb1: ${path}:2 stops Keepalived`),
     ]);
     expect(found.join()).toContain('Nothing has been changed');
     expect(found.join()).not.toContain('such.sh');
