@@ -8,6 +8,8 @@ export CIB_file=$WORLD/live.xml HA_RSCTMP=$WORLD/states
 find_this_node() { this_node=${nodes[0]}; }
 exec_on_node_with_stdin() { (node_here=$2 && "${@:3}") <"$1"; }
 sleep() { :; }
+# The jobs and processes of the machine that runs the test do not belong to the simulated nodes.
+node_find_keepalived_controls() { :; }
 
 # Do not copy state files between nodes, because all simulated nodes share one directory.
 node_archive_state_files() { :; }
