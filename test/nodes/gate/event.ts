@@ -29,6 +29,8 @@ export interface GateEvent {
   readonly listFaults?: (pair: Pair, node: string) => Promise<string[]>;
   /** A command that prints further faults on that node after the recovery. */
   readonly inspection?: string;
+  /** A fixed limit of the downtime, in place of the margin over Keepalived. A comment gives its reason. */
+  readonly ceilingMs?: number;
   /** By default, an event hits each target in each form. */
   readonly only?: { readonly target?: Target; readonly forms: readonly string[] };
 }

@@ -12,7 +12,9 @@ export interface PairState {
 }
 
 /** A failover or a shutdown fails the gate if it takes this much longer than with Keepalived. */
-export const allowanceMs = 30_000;
+export const marginMs = 10_000;
+/** The gate waits this long for a reaction, before it goes on. The downtime is judged separately. */
+export const patienceMs = 30_000;
 
 export const getActiveNode = ({ vips }: PairState): string => vips[0]?.holders[0] ?? 'lb1';
 
@@ -47,5 +49,10 @@ export function judgeRecovery(state: PairState, preempts: boolean): string[] {
 export const describeTimes = (subject: string, keepalivedMs: number, clusterMs: number): string =>
   `${subject} ${(clusterMs / 1000).toFixed(1)} s (Keepalived ${(keepalivedMs / 1000).toFixed(1)} s)`;
 
-export const judgeTimes = (subject: string, keepalivedMs: number, clusterMs: number): string[] =>
-  clusterMs - keepalivedMs < allowanceMs ? [] : [describeTimes(subject, keepalivedMs, clusterMs)];
+/** @param ceilingMs Replaces the margin over Keepalived. */
+export const judgeTimes = (
+  subject: string,
+  keepalivedMs: number,
+  clusterMs: number,
+  ceilingMs = keepalivedMs + marginMs,
+): string[] => (clusterMs < ceilingMs ? [] : [describeTimes(subject, keepalivedMs, clusterMs)]);

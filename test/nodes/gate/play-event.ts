@@ -5,7 +5,6 @@ import { printLine } from '../prove/watch.ts';
 import type { GateEvent, Target } from './event.ts';
 import { getPeer } from './forms.ts';
 import {
-  allowanceMs,
   describeTimes,
   getActiveNode,
   judgeRecovery,
@@ -13,6 +12,7 @@ import {
   judgeRoute,
   judgeServer,
   judgeTimes,
+  patienceMs,
 } from './judge.ts';
 import type { Pair } from './pair.ts';
 
@@ -25,7 +25,7 @@ const longestFailureMs = 330_000;
 
 /** Returns how long a pair may take to react to the cause of an event. */
 export const getReactionLimitMs = ({ form }: Pair): number =>
-  allowanceMs + (form.options.includes('--manage-services') ? graceOfClonesMs : 0);
+  patienceMs + (form.options.includes('--manage-services') ? graceOfClonesMs : 0);
 
 /** Waits until two looks in a row find no fault. Returns the faults that are left when the time is up. */
 export async function waitUntilFaultless(
@@ -43,7 +43,7 @@ export async function waitUntilFaultless(
 /** The route of the witness is not judged, because a killed Keepalived leaves it on the node that was MASTER. */
 export function waitForRecovery(pair: Pair, role?: 'witness'): Promise<string[]> {
   const preempts = !pair.form.listInstanceLines('lb1').flat().includes('nopreempt');
-  return waitUntilFaultless(3 * allowanceMs, async () => {
+  return waitUntilFaultless(3 * patienceMs, async () => {
     const state = await pair.readState();
     return [...judgeRecovery(state, preempts), ...(role === 'witness' ? [] : judgeRoute(state))];
   });
@@ -67,7 +67,7 @@ export async function waitForCheckScript(pair: Pair, node: string): Promise<stri
       .join();
     const hasOnlyFailedActions = findings === 'NOT OK  actions have failed.';
     if (findings === '' || (hasOnlyFailedActions && (await hasOnlyRecentFailures(pair, node)))) return [];
-    const limitMs = hasOnlyFailedActions || /Failed Resource/.test(stdout) ? longestFailureMs : allowanceMs;
+    const limitMs = hasOnlyFailedActions || /Failed Resource/.test(stdout) ? longestFailureMs : patienceMs;
     if (Date.now() - beganMs > limitMs) return [`check.sh says on ${node}:\n${stdout}`];
   }
 }
@@ -139,7 +139,12 @@ async function measureDowntimeMs({ cluster, form }: Pair, sinceMs: number): Prom
   return form.services.map(({ vip }) => measureOverlapMs(sinceMs, listOutages(vip)));
 }
 
-async function compareTimes(witness: Pair, tested: Pair, sinceMs: number): Promise<string[]> {
+async function compareTimes(
+  event: GateEvent,
+  witness: Pair,
+  tested: Pair,
+  sinceMs: number,
+): Promise<string[]> {
   const [before, after] = [
     await measureDowntimeMs(witness, sinceMs),
     await measureDowntimeMs(tested, sinceMs),
@@ -151,7 +156,7 @@ async function compareTimes(witness: Pair, tested: Pair, sinceMs: number): Promi
   ]);
   if (tested.shutdownMs > 0) rows.push(['shutdown', witness.shutdownMs, tested.shutdownMs]);
   printLine(`        ${rows.map((row) => describeTimes(...row)).join(', ')}`);
-  return rows.flatMap((row) => judgeTimes(...row));
+  return rows.flatMap((row) => judgeTimes(...row, event.ceilingMs));
 }
 
 async function setNeighbourLifetime(pairs: readonly Pair[], seconds: number): Promise<void> {
@@ -196,6 +201,6 @@ export async function playEvent(
   return [
     ...during.map((fault) => `before the repair, ${fault}`),
     ...after.map((fault) => `after the repair, ${fault}`),
-    ...(await compareTimes(witness, tested, sinceMs)),
+    ...(await compareTimes(event, witness, tested, sinceMs)),
   ];
 }

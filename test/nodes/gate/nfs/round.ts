@@ -6,7 +6,7 @@ import { requireExitStatus } from '../../harness/plain-scripts.ts';
 import { printLine } from '../../prove/watch.ts';
 import { allTargets, type Target } from '../event.ts';
 import { type Form, getPeer, listNodes } from '../forms.ts';
-import { allowanceMs } from '../judge.ts';
+import { patienceMs } from '../judge.ts';
 import { shortestCauseMs, waitForCheckScript, waitUntilFaultless } from '../play-event.ts';
 import { translateForm, writeReportOfForm } from '../scripts.ts';
 import { delayKeepalived, listLeftStateFiles, parseEventStep, playSteps } from '../steps.ts';
@@ -105,7 +105,7 @@ class NfsRound {
     // MIGRATION.md has no estimate for the start of a whole cluster, so that gets the gate's usual allowance.
     const limitMs =
       this.#getLimitMs(target === 'other' ? 'none' : event.pause) +
-      (target === 'both' && event.pause !== 'none' ? allowanceMs : 0);
+      (target === 'both' && event.pause !== 'none' ? patienceMs : 0);
     const after = await this.#judge(waitsForRepair ? Date.now() : beganMs, limitMs, hit[0], event.inspection);
     return [...during.map((fault) => `before the repair, ${fault}`), ...after];
   }
@@ -124,7 +124,7 @@ class NfsRound {
     await servers.askClient('write');
     // The repair must not prevent the fencing of a lost node.
     await servers.cluster.tryRun(await servers.findActiveNode(), 'crm_resource --wait --timeout=60');
-    return waitUntilFaultless(allowanceMs, async () => {
+    return waitUntilFaultless(patienceMs, async () => {
       const states = await servers.readNodeStates();
       const stuck = states.filter(({ node, hasVip }) => event.disablesNode && hasVip && hit.includes(node));
       return [...judgePlacement(states), ...stuck.map(({ node }) => `${node} still has the VIP`)];
@@ -134,8 +134,8 @@ class NfsRound {
   /** Waits for the recovery, and then judges the nodes, the new files and the pauses since a moment. */
   async #judge(sinceMs: number, limitMs: number, node = 'lb2', inspection = ':'): Promise<string[]> {
     const servers = this.#servers;
-    await servers.askClient('write', Math.min(limitMs, 600_000) + 3 * allowanceMs);
-    const faults = await waitUntilFaultless(3 * allowanceMs, async () => {
+    await servers.askClient('write', Math.min(limitMs, 600_000) + 3 * patienceMs);
+    const faults = await waitUntilFaultless(3 * patienceMs, async () => {
       const states = await servers.readNodeStates();
       return [...judgePlacement(states), ...judgeMembers(states)];
     });
