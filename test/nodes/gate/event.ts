@@ -44,6 +44,17 @@ export const run =
       ${isMigrated ? underPacemaker : underKeepalived}`,
     );
 
+export const onPeer =
+  (step: Step): Step =>
+  (pair, node) =>
+    step(pair, getPeer(node));
+
+export const inTurn =
+  (...steps: readonly Step[]): Step =>
+  async (pair, node) => {
+    for (const step of steps) await step(pair, node);
+  };
+
 export const crash = 'pkill -KILL -x nginx';
 export const breakService = `echo typo >/etc/nginx/conf.d/typo.conf; ${crash}`;
 // A check or Pacemaker may start or stop the unit at the same moment, which cancels this start.

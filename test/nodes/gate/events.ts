@@ -10,10 +10,12 @@ import {
   takeNodeOut,
 } from './event.ts';
 import { web } from './forms.ts';
+import { hostEvents } from './host-events.ts';
 import { keywordEvents } from './keyword-events.ts';
 import { longTermEvents } from './long-term-events.ts';
 import { maintenanceEvents } from './maintenance-events.ts';
 import { newAddressEvents } from './new-address-events.ts';
+import { oneWayEvents } from './one-way-events.ts';
 import { serviceEvents } from './service-events.ts';
 
 const powerOn: Step = ({ cluster }, node) => cluster.powerOn(node);
@@ -117,6 +119,8 @@ export const events: Readonly<Record<string, GateEvent>> = {
   ...maintenanceEvents,
   ...newAddressEvents,
   ...longTermEvents,
+  ...hostEvents,
+  ...oneWayEvents,
   bridge: {
     cause: changeInterface(
       'eth0',

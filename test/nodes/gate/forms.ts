@@ -59,7 +59,7 @@ export const listMachines = (form: Form): readonly string[] => [
 ];
 
 export const web = { unit: 'nginx', vip: '192.0.2.50', port: 80 };
-const webOnIpv6 = { ...web, vip: '2001:db8:77::50' };
+export const webOnIpv6 = { ...web, vip: '2001:db8:77::50' };
 export const sharedDisk = { device: '/dev/sdb1', directory: '/data', type: 'ext4' };
 const route = '198.51.100.0/24';
 /** In the managed form, this file names the VIP if the node had it before the last start of nginx was done. */

@@ -1,7 +1,7 @@
 // Rare events that a cluster meets over the years. They do not harm Keepalived, so they hit only the migrated pair.
 import { pause } from '../harness/live-cluster.ts';
 import { followAdvice } from './advice.ts';
-import { brokenService, type GateEvent, run, type Step } from './event.ts';
+import { brokenService, type GateEvent, inTurn, run, type Step } from './event.ts';
 import { getPeer } from './forms.ts';
 
 const repairAsAdvised =
@@ -13,6 +13,18 @@ const repairAsAdvised =
   };
 
 const cibDirectory = '/var/lib/pacemaker/cib';
+
+/** After one failed write, Pacemaker no longer saves the CIB, even when the disk has room again. */
+const fullDisk: GateEvent = {
+  cause: run(
+    ':',
+    `mount -t tmpfs -o size=4k tmpfs ${cibDirectory}; fallocate -l 4k ${cibDirectory}/filler
+    crm_attribute --node "$(uname -n)" --name disk --update full; sleep 3; umount ${cibDirectory}
+    crm_attribute --node "$(uname -n)" --name disk --update "freed-$RANDOM"`,
+  ),
+  inspection: `grep -qF "$(crm_attribute --node "$(uname -n)" --name disk --query --quiet)" ${cibDirectory}/cib.xml ||
+    echo 'the last change is not on the disk'`,
+};
 
 /** Holds up the process that would run the next notify scripts, and kills its process group as Pacemaker does. */
 const killNextNotification = `cd /run/resource-agents/kp2pcm-notify/notify-VI_1; exec 9>turn; flock 9
@@ -30,18 +42,16 @@ export const longTermEvents: Readonly<Record<string, GateEvent>> = {
     },
     hasLongNeighbourCache: true,
   },
-  // After one failed write, Pacemaker no longer saves the CIB, even when the disk has room again.
-  'full-disk': {
-    cause: run(
-      ':',
-      `mount -t tmpfs -o size=4k tmpfs ${cibDirectory}; fallocate -l 4k ${cibDirectory}/filler
-      crm_attribute --node "$(uname -n)" --name disk --update full; sleep 3; umount ${cibDirectory}
-      crm_attribute --node "$(uname -n)" --name disk --update "freed-$RANDOM"`,
+  'full-disk': { ...fullDisk, only: { target: 'active', forms: ['default', 'quorum', 'plain'] } },
+  // A cluster that the administrator has created lacks the service that saves the CIB again.
+  'full-disk-without-service': {
+    ...fullDisk,
+    cause: inTurn(run(':', 'systemctl stop kp2pcm-own-address'), fullDisk.cause),
+    repair: inTurn(
+      repairAsAdvised((node) => `${node}.* no longer saves`),
+      run(':', 'systemctl start kp2pcm-own-address'),
     ),
-    repair: repairAsAdvised((node) => `${node}.* no longer saves`),
-    inspection: `grep -qF "$(crm_attribute --node "$(uname -n)" --name disk --query --quiet)" ${cibDirectory}/cib.xml ||
-      echo 'the last change is not on the disk'`,
-    only: { target: 'active', forms: ['default', 'quorum', 'plain'] },
+    only: { target: 'active', forms: ['default'] },
   },
   // The node takes over, and must run notify_master although the process for that has been killed.
   'killed-agent': {

@@ -22,11 +22,6 @@ const functionsOfCollect = readFileSync(
   'utf8',
 );
 
-/** pcsd of Debian 12 and pcsd-ruby of Debian 13 can hang after SIGTERM. This is the remedy of the manual. */
-const shortStopOfPcsd = Object.fromEntries(
-  ['pcsd', 'pcsd-ruby'].map((unit) => [`${unit}.service.d/override.conf`, '[Service]\nTimeoutStopSec=15\n']),
-);
-
 const writeHaproxyConfiguration = (node: string): string => `defaults
  mode http\n timeout connect 1s\n timeout client 60s\n timeout server 60s
 frontend web\n bind *:8080\n http-request return status 200 content-type text/plain string ${node}\n`;
@@ -72,7 +67,7 @@ export class Pair {
     const { cluster, form } = this;
     for (const [path, text] of Object.entries(listKeepalivedFiles(form, node)))
       await cluster.writeFile(node, path, text, path.endsWith('.sh') ? '755' : '644');
-    for (const [path, text] of Object.entries({ ...shortStopOfPcsd, ...form.unitFiles }))
+    for (const [path, text] of Object.entries(form.unitFiles ?? {}))
       await cluster.writeFile(node, `/etc/systemd/system/${path}`, text);
   }
 

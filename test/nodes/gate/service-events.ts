@@ -1,19 +1,8 @@
 // The events that only the managed form has.
-import { brokenService, type GateEvent, run, type Step, type Target, takeNodeOut } from './event.ts';
-import { earlyVipFile, getPeer, slowStopFile } from './forms.ts';
+import { brokenService, type GateEvent, inTurn, onPeer, run, type Target, takeNodeOut } from './event.ts';
+import { earlyVipFile, slowStopFile } from './forms.ts';
 
 const onlyOn = (target: Target): NonNullable<GateEvent['only']> => ({ target, forms: ['managed'] });
-
-const onPeer =
-  (step: Step): Step =>
-  (pair, node) =>
-    step(pair, getPeer(node));
-
-const inTurn =
-  (...steps: readonly Step[]): Step =>
-  async (pair, node) => {
-    for (const step of steps) await step(pair, node);
-  };
 
 const crashLoop = {
   cause: run('touch /run/api.broken; systemctl kill --signal=KILL api; sleep 12'),
