@@ -39,8 +39,8 @@ const commandAbbreviations: readonly (readonly [RegExp, string])[] = [
   // Omit the clone commands, because the tests in test/laws check that every primitive is in a group or a clone.
   [/^pcs resource clone \S+ meta interleave=true$/, ''],
   [/ clone$/, ''],
-  [/^pcs resource meta \S+ resource-stickiness=0 migration-threshold=3 failure-timeout=60s$/, ''],
-  [/ migration-threshold=3 failure-timeout=60s$/, ''],
+  [/^pcs resource meta \S+ resource-stickiness=0 failure-timeout=60s$/, ''],
+  [/ failure-timeout=60s$/, ''],
   [/ ocf:kp2pcm:vip (.*) op monitor interval=30s timeout=20s meta allow-migrate=true$/, ' migrating $1'],
   [/ op monitor interval=(?:10|30)s timeout=20s$/, ''],
   [/^(pcs constraint .*) id=\S+( constraint-id=\S+)?/, '$1'],

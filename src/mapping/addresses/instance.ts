@@ -30,10 +30,10 @@ import type { Rule, RuleContext } from '../rule.ts';
 const name = 'instance';
 
 /**
- * A resource group moves to another node after three failed monitor operations. Failures expire after a minute, because
- * Keepalived does not remember failures either.
+ * Failures expire after a minute, because Keepalived does not remember failures either. The group has no
+ * migration-threshold, because a few restarts of the network would then ban its VIPs from all nodes.
  */
-const failureMetaAttributes = { 'migration-threshold': '3', 'failure-timeout': '60s' };
+const failureMetaAttributes = { 'failure-timeout': '60s' };
 
 export const instance: Rule = {
   name,
