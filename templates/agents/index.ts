@@ -1,5 +1,4 @@
-import files from '../../build/agents.directory';
-import { getScriptPart } from '../scripts/index.ts';
+import { getAgentFile, inlineSourcedFiles } from '../scripts/index.ts';
 
 interface Agent {
   /** A short description, which the report and the migration scripts show. */
@@ -59,27 +58,10 @@ export type AgentName = keyof typeof agentTable;
 /** kp2pcm's OCF agents. A new agent needs its file and a row in the table above. */
 export const ownAgents: Readonly<Record<AgentName, Agent>> = agentTable;
 
-function getFileText(path: string): string {
-  if (path.startsWith('scripts/')) return getScriptPart(path.slice('scripts/'.length));
-  const text = files.get(path);
-  if (text === undefined) throw new Error(`templates/agents has no file ${path}`);
-  return text;
-}
-
-/**
- * Replaces each line such as `. parts/NAME.sh` with that file's text, because an agent is installed as a single file.
- * `$(cat parts/NAME.py)` becomes the quoted Python program, and `. scripts/NAME` a part of the migration scripts.
- */
-export function inlineSourcedFiles(text: string): string {
-  return text
-    .replace(/^\. ([\w-]+\/.+)\n\n?/gm, (_, path) => inlineSourcedFiles(`${getFileText(path)}\n`))
-    .replace(/\$\(cat (parts\/.+\.py)\)/g, (_, path) => `'\n${getFileText(path).replaceAll("'", "'\\''")}'`);
-}
-
 function assembleAgent(name: string, { file = name, aliasOf }: Agent): string {
   return aliasOf
     ? `#!/bin/sh\n#\n# This file is an alias of the agent ocf:kp2pcm:${aliasOf}.\n\n. "\${0%/*}/${aliasOf}"\n`
-    : inlineSourcedFiles(getFileText(file));
+    : inlineSourcedFiles(getAgentFile(file));
 }
 
 /** Returns the real agent behind an alias, or undefined if the name is not an alias. */
@@ -90,16 +72,16 @@ export function findTargetOfAgentAlias(name: AgentName): AgentName | undefined {
 /** The source code of kp2pcm's OCF agents, its mail alert agent, kp2pcm-standby and its watcher daemon, keyed by name. */
 export const agentText = {
   ...Object.fromEntries(Object.entries(ownAgents).map(([name, agent]) => [name, assembleAgent(name, agent)])),
-  mail: inlineSourcedFiles(getFileText('mail')),
-  standby: inlineSourcedFiles(getFileText('standby')),
-  'watcher.py': getFileText('watcher.py'),
+  mail: inlineSourcedFiles(getAgentFile('mail')),
+  standby: inlineSourcedFiles(getAgentFile('standby')),
+  'watcher.py': getAgentFile('watcher.py'),
 } as Readonly<Record<AgentName | 'mail' | 'standby' | 'watcher.py', string>>;
 
 /** The shell program that applies enable_script_security to a command that systemd runs. */
-export const runIfSafeText: string = inlineSourcedFiles(getFileText('run-if-safe'));
+export const runIfSafeText: string = inlineSourcedFiles(getAgentFile('run-if-safe'));
 
 /** The shell program that puts the stored secrets into a command that systemd runs. */
-export const runWithSecretsText: string = inlineSourcedFiles(getFileText('run-with-secrets'));
+export const runWithSecretsText: string = inlineSourcedFiles(getAgentFile('run-with-secrets'));
 
 /** Returns the path at which Pacemaker expects the agent `ocf:kp2pcm:NAME`. */
 export function getAgentInstallPath(name: AgentName): string {

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { agentText, inlineSourcedFiles } from '../../templates/agents/index.ts';
-import { getScriptPart } from '../../templates/scripts/index.ts';
+import { agentText } from '../../templates/agents/index.ts';
+import { getScriptPart, inlineSourcedFiles } from '../../templates/scripts/index.ts';
 import { requireRoot } from '../require-tool.ts';
 import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 

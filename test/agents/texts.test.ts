@@ -1,12 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { isDatabaseWrapper, localCausesByAgent } from '../../src/plan/wrapped-agents.ts';
-import {
-  type AgentName,
-  agentText,
-  findTargetOfAgentAlias,
-  inlineSourcedFiles,
-} from '../../templates/agents/index.ts';
+import { type AgentName, agentText, findTargetOfAgentAlias } from '../../templates/agents/index.ts';
+import { inlineSourcedFiles } from '../../templates/scripts/index.ts';
 import { getAgentPath, shellAgents } from './agent-sandbox.ts';
 
 describe.each(shellAgents)('the agent %s', (name) => {

@@ -9,11 +9,12 @@ const clusterStep: readonly NodeChange[] = [
   ['quorum-device-machine', 'With --install, and after a question of its own, sets up what the quorum device lacks. A new Corosync is masked there meanwhile.', 'systemctl mask; apt-get install pcs corosync-qnetd (or dnf install); systemctl unmask; pcs qdevice setup; systemctl enable --now pcsd corosync-qnetd; chpasswd (for hacluster)'],
   ['cluster', 'If hacluster has no password, sets the one you enter.', 'chpasswd'],
   ['cluster', "Removes only an EMPTY cluster, left by Debian's packages or an interrupted run.", 'pcs cluster kill; pcs cluster destroy'],
-  ['cluster', 'Creates and starts cluster() below.', 'pcs host auth; pcs cluster setup; crm_attribute --name dc-deadtime; pcs cluster start; pcs cluster enable', '/etc/corosync/ /etc/pacemaker/ /var/lib/pacemaker/ /var/lib/pcsd/'],
+  ['cluster', 'Creates and starts cluster() below. Corrects its timers, and sets knet_mtu: 1200, unless the cluster is yours.', 'pcs host auth; pcs cluster setup; crm_attribute --name dc-deadtime; pcs cluster start; pcs cluster enable; pcs cluster config update; pcs cluster reload', '/etc/corosync/ /etc/pacemaker/ /var/lib/pacemaker/ /var/lib/pcsd/'],
   ['quorum-device-setup', 'Makes quorum_device() below vote. A device that you have added stays.', 'pcs host auth; pcs quorum device; pcs cluster sync; systemctl enable corosync-qdevice; systemctl restart corosync-qdevice'],
   ['quorum-device-pin', 'Records the address of the quorum device, if only DNS knows its name.', '', '/etc/hosts'],
   ['own-address-setup', 'Sets promote_secondaries=1, so stopping a VIP removes no other address.', '', '/etc/sysctl.d/60-kp2pcm.conf'],
-  ['own-address-setup', 'Starts a daemon with Corosync. While a node lacks its non-virtual address, it delays the cluster or puts the node on standby. It also announces VIPs.', 'systemctl restart kp2pcm-own-address', '/usr/local/sbin/kp2pcm-own-address /etc/systemd/system/kp2pcm-own-address.service /etc/kp2pcm-own-address.conf /etc/systemd/system/corosync.service.d/kp2pcm.conf'],
+  ['own-address-setup', 'Starts a daemon with Corosync. While a node lacks its non-virtual address, it delays the cluster or puts the node on standby. It also announces and repairs VIPs, saves the CIB, and enlarges a full /dev/shm.', 'systemctl restart kp2pcm-own-address', '/usr/local/sbin/kp2pcm-own-address /etc/systemd/system/kp2pcm-own-address.service /etc/kp2pcm-own-address.conf /etc/systemd/system/corosync.service.d/kp2pcm.conf'],
+  ['own-address-setup', 'Limits the stop of pcsd to 3 s. Links the ring ID of Corosync to /run, in case the disk fails.', '', '/etc/systemd/system/pcsd.service.d/kp2pcm.conf /etc/systemd/system/pcsd-ruby.service.d/kp2pcm.conf /var/lib/corosync/'],
   ['watchdog-setup', 'Unless sbd is set up, restarts the cluster with watchdog() below.', 'systemctl disable sbd; systemctl stop pacemaker; systemctl stop corosync; pcs stonith sbd enable; pcs cluster start'],
   ['watchdog-setup', 'Unless you have set up sbd yourself, keeps its settings as sbd.before-kp2pcm, and adds drop-ins.', '', '/etc/systemd/system/sbd.service.d/kp2pcm.conf /etc/systemd/system/corosync-qdevice.service.d/kp2pcm.conf'],
 ];
@@ -48,7 +49,7 @@ const cutoverStep: readonly NodeChange[] = [
 export const otherMigrationChanges: ChangesByStep = {
   '4. cluster': [
     ['cluster', 'Uses your cluster if you have one, with your resources and without kp2pcm-own-address.'],
-    ['cluster', 'Adds a missing node. Corrects the timers, unless the cluster is yours.', 'pcs cluster node add; pcs cluster config update; pcs cluster reload'],
+    ['cluster', 'Adds a missing node.', 'pcs cluster node add'],
   ],
   '5. configure': [
     ['change', 'An update applies only the differences, if necessary in maintenance mode.', 'cibadmin --patch; crm_resource --set-parameter or --delete-parameter'],

@@ -36,7 +36,7 @@ export const rollbackChanges: ChangesByStep = {
     ['leave-cluster', 'Stops the cluster, unless it is kept.', 'pcs cluster stop; pcs cluster disable'],
     ['leave-cluster', 'With --destroy-cluster, removes it.', 'pcs cluster destroy'],
     ['watchdog-rollback', 'Unless the cluster is kept, turns sbd off, and restores its settings and unit.', 'systemctl stop pacemaker; systemctl stop corosync; systemctl disable sbd; pcs quorum update'],
-    ['own-address-removal', 'Stops our daemon. Deletes /etc/systemd/system/corosync.service.d/kp2pcm.conf, /etc/systemd/system/kp2pcm-own-address.service, /usr/local/sbin/kp2pcm-own-address, /etc/kp2pcm-own-address.conf and /etc/sysctl.d/60-kp2pcm.conf.', 'systemctl stop kp2pcm-own-address'],
+    ['own-address-removal', 'Stops our daemon. Deletes the links in /var/lib/corosync/, /etc/systemd/system/corosync.service.d/kp2pcm.conf, /etc/systemd/system/pcsd.service.d/kp2pcm.conf, /etc/systemd/system/pcsd-ruby.service.d/kp2pcm.conf, /etc/systemd/system/kp2pcm-own-address.service, /usr/local/sbin/kp2pcm-own-address, /etc/kp2pcm-own-address.conf and /etc/sysctl.d/60-kp2pcm.conf.', 'systemctl stop kp2pcm-own-address'],
     ['static-network-rollback', 'Deletes the unit and the script kp2pcm-static-network, if they exist. The static entries stay.', 'systemctl disable --now kp2pcm-static-network'],
     ['quorum-device-unpin', 'Deletes the quorum device from /etc/hosts, if migrate.sh has added it.'],
     ['services', 'Gives systemd the UNIT of each service that was enabled, and deletes its drop-ins, its links and its unit kp2pcm-wait.', 'systemctl enable --now UNIT'],

@@ -22,7 +22,7 @@ require_numeric_parameters() { # NUMBER...
 # One Python process announces all VIPs, because one process per VIP would take seconds for hundreds of VIPs. The
 # process exits when the PID file no longer contains its PID. It sends both ARP requests and ARP replies, because some
 # hosts accept only one of the two.
-announcer=$(cat parts/announce.py)
+announcer=$(cat parts/announcement-frames.py)$(cat parts/announce.py)
 
 # Announces each VIP COUNT times in the background, by gratuitous ARP or neighbour advertisement.
 announce_addresses() { # COUNT ADDRESS/LENGTH%INTERFACE...

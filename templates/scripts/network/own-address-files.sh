@@ -1,4 +1,4 @@
-# This part prints the files that let the cluster survive a late or lost address, and a crash of Corosync.
+# This part prints the files that let the cluster survive a late or lost address, and a crash or hang of its daemons.
 
 print_sysctl_file() {
   printf '%s\n' '# Without this, stopping a VIP also removes the addresses that were added to its network after it.' \
@@ -15,6 +15,9 @@ print_corosync_drop_in() { # fenced|unfenced [TOKEN-IN-MS, with fencing devices]
   printf '%s\n' '[Service]' "TimeoutStartSec=$((wait + 90))" \
     "ExecStartPre=/bin/sh -c 'while [ \$\$(ps -o etimes= -p 1) -lt $wait ]; do sleep 1; done'"
 }
+
+# pcsd can hang when it is stopped, and would then hold up a reboot for 90 s.
+print_pcsd_drop_in() { printf '%s\n' '[Service]' TimeoutStopSec=3s; }
 
 print_own_address_unit() {
   printf '%s\n' '[Unit]' 'Description=kp2pcm: keeps the VIPs off this node while it lacks its own address' \

@@ -13,7 +13,7 @@ warn_of_missing_own_address_service() {
 }
 
 install_own_address_files() {
-  local node fencing=unfenced token=
+  local node unit fencing=unfenced token=
   install_file /etc/sysctl.d/60-kp2pcm.conf 644 < <(print_sysctl_file)
   run on_nodes "${nodes[*]}" sh -c 'echo 1 >/proc/sys/net/ipv4/conf/all/promote_secondaries'
   if [[ -z ${device_host:-} && -e $WORK_DIR/quorum-device ]]; then run on_nodes "${nodes[*]}" node_unpin_quorum_device; fi
@@ -24,7 +24,18 @@ install_own_address_files() {
   install_file /usr/local/sbin/kp2pcm-own-address 755 < <(print_own_address_program)
   install_file /etc/systemd/system/kp2pcm-own-address.service 644 < <(print_own_address_unit)
   install_file /etc/systemd/system/corosync.service.d/kp2pcm.conf 644 < <(print_corosync_drop_in "$fencing" "$token")
+  for unit in pcsd pcsd-ruby; do install_file "/etc/systemd/system/$unit.service.d/kp2pcm.conf" 644 < <(print_pcsd_drop_in); done
+  run on_nodes "${nodes[*]}" node_keep_ring_id_in_memory
   run on_nodes "${nodes[*]}" systemctl restart kp2pcm-own-address.service
+}
+
+# Corosync writes this file at each change of membership, and exits if the disk is read-only or full. Unlike its
+# setting state_dir, a link needs no restart. After a boot, Corosync creates the target and takes the ID from its peers.
+node_keep_ring_id_in_memory() {
+  local file
+  for file in /var/lib/corosync/ringid_*; do
+    if [[ -f $file && ! -L $file ]]; then cp "$file" "/run/corosync-${file##*/}" && ln -sf "/run/corosync-${file##*/}" "$file"; fi
+  done
 }
 
 install_own_address_settings() { # NODE

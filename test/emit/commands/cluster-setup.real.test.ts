@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -101,6 +101,11 @@ describe.skipIf(!requireTool('pcs'))('with the real pcs,', () => {
           .replace(/ *cluster_uuid.*\n/, '')
           .split('}')
           .map((section) => section.split(/\s*\n\s*/).sort());
+      // pcs has no option for the MTU.
+      writeFileSync(
+        expectedFile,
+        readFileSync(expectedFile, 'utf8').replace('totem {\n', '$&knet_mtu: 1200\n'),
+      );
       expect(readSortedConfigSections(file)).toEqual(readSortedConfigSections(expectedFile));
     },
   );

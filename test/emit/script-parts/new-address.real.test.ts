@@ -2,6 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { requireRoot, requireTool } from '../../require-tool.ts';
+import { loadOwnAddressProgram } from './own-address-program.ts';
 
 /**
  * Corosync knows lb1 as 10.0.0.5, but lb1 has 10.0.0.9. Its peer is a namespace, which answers the real arping.
@@ -12,7 +13,7 @@ ip netns add peer; ip link add eth0 up type veth peer name eth0 netns peer; ip -
 ip addr add 10.0.0.9/24 dev eth0
 until ip link show eth0 | grep -q 'state UP' && ip -n peer link show eth0 | grep -q 'state UP'; do sleep 0.1; done
 printf '%s\\n' 'name: lb1' 'ring0_addr: 10.0.0.5' 'name: lb2' 'ring0_addr: 10.0.0.6' >/run/corosync.conf
-. <(sed -E 's,/etc/(corosync/)?|/var/lib/pacemaker/cib/|/run/kp2pcm-own-address/,/run/,' templates/scripts/network/own-address-program.bash) none
+${loadOwnAddressProgram}
 echo numbered eth0 >"$settings"
 echo '<nvpair name="no-quorum-policy" value="ignore"/>' >"$cib"
 group() {

@@ -1,8 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { requireRoot, requireTool } from '../../require-tool.ts';
-
-const program = 'templates/scripts/network/own-address-program.bash';
+import { loadOwnAddressProgram, ownAddressProgram } from './own-address-program.ts';
 
 /** A node with a VIP on each of three interfaces. Corosync uses eth0, and eth2 has no address by design. */
 const prelude = `mount -t tmpfs none /run
@@ -10,7 +9,7 @@ for n in 0 1 2; do ip link add eth$n up type veth peer name far$n; ip link set f
 for n in 0 1; do ip addr add 10.0.$n.5/24 dev eth$n; done
 printf '%s\\n' 'name: lb1' 'ring0_addr: 10.0.0.5' 'name: lb2' 'ring0_addr: 10.0.0.6' >/run/corosync.conf
 . templates/scripts/network/own-address-files.sh
-. <(sed -E 's,/etc/(corosync/)?|/var/lib/pacemaker/cib/|/run/kp2pcm-own-address/,/run/,' ${program}) none
+${loadOwnAddressProgram}
 node_print_own_address_settings 10.0.{0,1,2}.50 >"$settings"
 add() { # AGENT IP INTERFACE
   printf '<primitive id="r" type="%s">\\n<nvpair name="ip" value="%s"/>\\n<nvpair name="nic" value="%s"/>\\n</primitive>\\n' "$@" >>"$cib"
@@ -62,7 +61,7 @@ describe.skipIf(!requireRoot('network namespaces') || !requireTool('ip'))('kp2pc
 
   // systemd.exec(5): a restart empties the RuntimeDirectory of a unit, unless RuntimeDirectoryPreserve is set.
   it('still knows after a restart of its unit that a later interface had an address', () => {
-    const code = `eval "$(print_own_address_unit | grep ^Runtime)"; eval "$(grep ^had_address= ${program})"
+    const code = `eval "$(print_own_address_unit | grep ^Runtime)"; ${/^had_address=.*/m.exec(ownAddressProgram)?.[0]}
       start_unit() { [[ $RuntimeDirectoryPreserve =~ restart|yes ]] || rm -rf "/run/\${RuntimeDirectory:?}"; mkdir -p "/run/$RuntimeDirectory"; }
       start_unit; bridge; ip addr add 10.0.0.5/24 dev br0; add IPaddr2 10.0.0.50 br0; (has_lost_address)
       ip addr flush br0; start_unit; has_lost_address && echo stands by`;
@@ -89,6 +88,19 @@ describe.skipIf(!requireRoot('network namespaces') || !requireTool('ip'))('kp2pc
     expect(runOnNode(code)).toBe('--update yes\n');
   });
 
+  it.each([
+    [
+      'withdraws from the quorum device',
+      'watch eth0; lose 0',
+      'stop corosync-qdevice\nstart corosync-qdevice\n',
+    ],
+    ['keeps the vote while Corosync has its address', 'watch eth1; lose 1', ''],
+  ])('during a standby, %s', (_, code, commands) => {
+    const systemd = 'systemctl() { [[ $1 == is-active ]] || echo "$*"; }';
+    const twice = '{ begin_standby; end_standby; end_standby; } | grep qdevice';
+    expect(runOnNode(`${pacemaker}; ${systemd}; ${code}; ${twice}`)).toBe(commands);
+  });
+
   it('leaves the standby of an administrator alone', () => {
     expect(runOnNode(`${pacemaker}; for stored in on true; do end_standby; done; echo "$stored"`)).toBe(
       'true\n',
@@ -104,6 +116,9 @@ describe.skipIf(!requireRoot('network namespaces') || !requireTool('ip'))('kp2pc
   });
 
   it.skipIf(!requireTool('shellcheck'))('passes ShellCheck', () => {
-    expect(spawnSync('shellcheck', [program], { encoding: 'utf8' })).toMatchObject({ status: 0, stdout: '' });
+    expect(spawnSync('shellcheck', ['-'], { input: ownAddressProgram, encoding: 'utf8' })).toMatchObject({
+      status: 0,
+      stdout: '',
+    });
   });
 });

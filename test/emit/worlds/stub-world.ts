@@ -101,6 +101,7 @@ function adaptScriptToStubs(script: string): string {
       )
       .replaceAll('/run/kp2pcm-static-network', '$STUB_WORLD/static-$STUB_NODE')
       .replaceAll('/etc/cloud/cloud', '$STUB_WORLD/etc/$STUB_NODE/cloud')
+      .replaceAll('/var/lib/corosync/', '$STUB_WORLD/ring-ids/$STUB_NODE/')
       .replaceAll('/var/lib/pacemaker/cib/', '$STUB_WORLD/stored/')
       .replaceAll(/\/proc\/sys\/net\/ipv4\/conf\/[^/]+\//g, '$STUB_WORLD/')
       .replaceAll('/proc/sys/net/ipv6', '$STUB_WORLD/ipv6')

@@ -1,0 +1,45 @@
+# Each command of Pacemaker needs room in /dev/shm, so that no check can report without it. The limit of 128 MB keeps a
+# runaway writer from getting more of the memory. The checks that have failed meanwhile need a cleanup.
+make_room_in_shared_memory() {
+  local blocks free block_size
+  read -r blocks free block_size < <(stat --file-system --format '%b %a %S' /dev/shm)
+  if ((blocks > 0 && free * block_size < 16 << 20)); then
+    lacked_room=yes
+    if ((enlargements++ >= 4)); then return; fi
+    echo '/dev/shm is nearly full, and gets 32 MB more.'
+    mount -o "remount,size=$((blocks * block_size + (32 << 20)))" /dev/shm
+  elif [[ -n $lacked_room ]] && crm_resource --cleanup --node "$self" >/dev/null; then
+    lacked_room=''
+  fi
+}
+
+# After one failed write, Pacemaker keeps the CIB only in memory. SIGPIPE turns the writes on again, and a changed
+# property causes one. Each change disturbs the cluster a little, so a failed attempt is repeated after a minute.
+resume_saving_of_cib() { # CURRENT-EPOCH
+  local line='' due=${last_epoch:-0}
+  last_epoch=$1
+  read -r line 2>/dev/null <"$cib"
+  if [[ $line =~ \ epoch=\"([0-9]+) ]] && ((BASH_REMATCH[1] >= due)); then next_attempt=0 && return; fi
+  if ((SECONDS < next_attempt)); then return; fi
+  if [[ ! -w ${cib%/*} ]] || (($(stat --file-system --format '%a * %S' "${cib%/*}") < 4 << 20)); then return; fi
+  next_attempt=$((SECONDS + 60))
+  echo 'The configuration is not on the disk. Pacemaker saves it again.'
+  pkill -PIPE -x pacemaker-based && crm_attribute --name last-lrm-refresh --update "$(date +%s)"
+}
+
+# Without fencing, nothing stops the VIPs of a node whose Pacemaker has failed for good, and its peer starts them too.
+# ARP finds only IPv4 VIPs, so the others go when the peer has all of those.
+give_up_orphaned_vips() { # EPOCH, which is empty if Pacemaker does not answer
+  local own taken place
+  if [[ -n $1 ]]; then silent_looks=0; fi
+  if [[ -n $1 ]] || ((++silent_looks < 2)) || has_property maintenance-mode true; then return; fi
+  inspect_interfaces
+  own=$(list_own_vips | sort)
+  [[ -n $own ]] && taken=$(list_vips_of_peer | grep -xF "$own" | sort) || return
+  if [[ $taken == "$own" ]]; then taken=$(read_resource_parameters "$vip_agents" ip); fi
+  # shellcheck disable=SC2086 # one word for each VIP
+  for place in $(locate_vips $taken | grep -v -e %lo$ -e ^fe80:); do
+    echo "Pacemaker does not answer, and another node has taken over. Deleting $place."
+    ip address del "${place%\%*}" dev "${place#*%}"
+  done
+}

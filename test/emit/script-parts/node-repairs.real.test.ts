@@ -1,0 +1,74 @@
+import { describe, expect, it } from 'vitest';
+import { canWatchCluster, watchCluster } from './watched-cluster.ts';
+
+const listCalls = async (code: string, command?: string): Promise<string[]> =>
+  (await watchCluster(code, command)).stderr.match(/.+/g) ?? [];
+
+describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
+  const failedStart = `attribute='last-failure-r#start_0' lb1='online stop 0 1'`;
+  it.concurrent.each([
+    [
+      'retries a VIP that could start nowhere',
+      `at[3]="${failedStart}"`,
+      ['--cleanup --force --resource r --node lb1'],
+    ],
+    ['does not retry a VIP that runs on the peer', `${failedStart} lb2='online start 0 2'`, []],
+    ['does not retry a VIP that is only stopped', `lb1='online stop 0 1'`, []],
+  ])('%s', async (_, code, calls) => {
+    expect(await listCalls(code)).toEqual(calls);
+  });
+
+  const deletion = 'ip addr del 10.0.0.50/24 dev eth0';
+  it.concurrent.each([
+    ['has a deleted VIP probed', deletion, ['--refresh --force --resource r --node lb1']],
+    ['leaves a VIP that is there', '', []],
+    ['leaves a VIP that Pacemaker is stopping', `${deletion}; lb1='online start 0 1 -1'`, []],
+    ['leaves a VIP in maintenance mode', `${deletion}; maintenance=true`, []],
+    ['leaves a VIP to the watcher of the fast profile', `${deletion}; agent=vip`, []],
+  ])('%s', async (_, code, calls) => {
+    const setup = `agent=IPaddr2 ip_parameter=10.0.0.50; ${code}\nwrite_cib`;
+    expect(await listCalls(setup, 'restore_deleted_vips')).toEqual(calls);
+  });
+
+  const fill = 'cat /dev/zero >>/dev/shm/full 2>&-';
+  const printSize = 'df -m --output=size /dev/shm | tail -n 1 | xargs >&2';
+  it.concurrent.each([
+    ['leaves /dev/shm alone while it has room', ':', ['64']],
+    ['enlarges a full /dev/shm, and cleans up once', fill, ['--cleanup --node lb1', '96']],
+    [
+      'gives a runaway writer at most 128 MB',
+      `for _ in {1..6}; do ${fill}; make_room_in_shared_memory; done`,
+      ['192'],
+    ],
+  ])('%s', async (_, code, calls) => {
+    expect(await listCalls(code, `{ (watch_cluster); ${printSize}; }`)).toEqual(calls);
+  });
+
+  const oldFile = `cib=/run/disk/cib.xml; mkdir /run/disk; mount -t tmpfs -o size=8m none /run/disk
+    pkill() { echo "$*" >&2; }; crm_attribute() { echo "$2" >&2; }; echo '<cib admin_epoch="7" epoch="0">' >$cib`;
+  it.concurrent.each([
+    ['has an unsaved CIB saved, once a minute', '', ['-PIPE -x pacemaker-based', 'last-lrm-refresh']],
+    ['gives a write the time until the next look', `at[2]='sed -i s/\\"0/\\"1/ $cib'`, []],
+    ['waits while the disk is full', 'fallocate -l 7m /run/disk/filler', []],
+    ['waits while the disk is read-only', 'mount -o remount,ro /run/disk', []],
+  ])('%s', async (_, code, calls) => {
+    expect(await listCalls(`${oldFile}; ${code}`)).toEqual(calls);
+  });
+
+  const [deadPacemaker, takeover] = ['cibadmin() { false; }', 'ip -n client addr add 10.0.0.50/24 dev eth0'];
+  const both = ['10.0.0.50/24', '2001:db8::50/64'];
+  it.concurrent.each([
+    ['deletes the VIPs of a dead Pacemaker that the peer has taken', `${deadPacemaker}; ${takeover}`, []],
+    ['keeps them while the peer has not', deadPacemaker, both],
+    ['keeps them while Pacemaker answers', takeover, both],
+    [
+      'keeps them over a short restart',
+      `${takeover}; at[2]='${deadPacemaker}' at[3]='unset -f cibadmin'`,
+      both,
+    ],
+    ['keeps them in maintenance mode', `${deadPacemaker}; ${takeover}; maintenance=true`, both],
+  ])('%s', async (_, code, vips) => {
+    const printVips = `ip -br addr show eth0 | grep -oE '[^ ]*50/[0-9]+' >&2`;
+    expect(await listCalls(code, `{ (watch_cluster); ${printVips}; }`)).toEqual(vips);
+  });
+});
