@@ -202,7 +202,7 @@ describe('kp2pcm init', () => {
       `notify_backup "/bin/sh -c 'systemctl stop nfs-ganesha; umount /data'"`,
     ]);
     const guide = readFileSync(new URL('../../docs/guide/nfs.md', import.meta.url), 'utf8');
-    const [, example = ''] = /## nfs-ganesha.*?```yaml\n(.*?)```/s.exec(guide) ?? [];
+    const [, example = ''] = /## 2\. Write kp2pcm\.yaml.*?```yaml\n(.*?)```/s.exec(guide) ?? [];
     const filesystem = { device: '/dev/sdb1', directory: '/data', type: 'ext4' };
     for (const text of [readSuggestedSettings(input), example])
       expect(parseCompanion(text).services).toMatchObject([{ what: { ganesha: { filesystem } } }]);
@@ -215,6 +215,19 @@ describe('kp2pcm init', () => {
     const { addresses, primitive } = getResourceLookupTables(getFixturePlan(name));
     const intervals = addresses.map(({ resource }) => primitive(resource).operations[0].options.interval);
     expect(intervals).toEqual([interval]);
+  });
+
+  it.each([
+    [false, []],
+    [true, ['Restart the NFS server once']],
+  ])('asks for a restart of nfs-ganesha only for the plain scripts (%s)', (plain, titles) => {
+    const fixture = cases.find(({ name }) => name === 'companion/ganesha');
+    if (!fixture) throw new Error('no fixture');
+    const input = buildTranslateInputForFixture(fixture);
+    const { plan } = translate({ ...input, options: { ...input.options, plain } });
+    expect(plan?.manualSteps.filter(({ when }) => when === 'after').map(({ title }) => title)).toEqual(
+      titles,
+    );
   });
 
   it('keeps the order of nested disks below nfs-ganesha', () => {

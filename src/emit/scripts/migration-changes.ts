@@ -38,10 +38,12 @@ const cutoverStep: readonly NodeChange[] = [
   ['unit-handover', 'Hands the UNIT of each managed service to Pacemaker. It keeps running.', 'systemctl disable UNIT', '/etc/systemd/system/UNIT.d/51-kp2pcm.conf (keeps its Restart=) /run/systemd/system/ (a drop-in) /usr/local/lib/systemd/system/ (links for its aliases)'],
   ['nfs-cutover', 'Sets the scope of the NFS server, if the agent lacks nfs_server_scope.', '', '/etc/systemd/system/nfs-server.service.d/kp2pcm.conf'],
   ['nfs-cutover', 'For the locks of NFS 3, gives nameless VIPs a name, and links statd.', '', '/etc/hosts /var/lib/nfs/ (or the shared disk)'],
+  ['ganesha-cutover', 'Records the host name of the running nfs-ganesha, and links its list of clients to any shared disk.', '', '/var/lib/nfs/ganesha'],
   ['replication-cutover', 'Makes systemd leave the UNIT of a database alone.', '', '/etc/systemd/system/UNIT.d/kp2pcm-server.conf /run/systemd/system/ (a drop-in)'],
   ['balancers', 'Starts the health checker, if it is Keepalived. Failed real servers keep weight 0.', 'systemctl enable keepalived-checker; systemctl start keepalived-checker; ipvsadm --restore; systemd-run'],
   ['cutover', 'Keeps Keepalived from starting.', 'systemctl mask keepalived'],
   ['disk-guard', 'Also does so without the mask, because its scripts would mount the disk again.', '', '/etc/systemd/system/keepalived.service.d/kp2pcm-disk.conf'],
+  ['disk-guard', 'Keeps the UNIT of a service from starting without its disk.', '', '/etc/systemd/system/UNIT.d/kp2pcm-disk.conf'],
 ];
 
 /** The changes of updates and rare cases, which stand after the plan. */

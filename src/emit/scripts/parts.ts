@@ -4,6 +4,7 @@ import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
 import { checkerSecretFile } from '../../keepalived/lvs/checker-file.ts';
 import { standbyProgram } from '../../keepalived/scripts/line-edits.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
+import { ganeshaHostNamePath } from '../../plan/ganesha-files.ts';
 import type { Plan, PlanAddress, PlanFile } from '../../plan/plan.ts';
 import { hasOrdersAroundClonedService } from '../../plan/ready-service.ts';
 import { findAgentOfFollowedClone, type ReplicationAgent } from '../../plan/replication.ts';
@@ -103,6 +104,7 @@ const hasCommandsWithSecrets = ({ commandsWithSecrets = [] }: Plan): boolean =>
 
 const hasMounts = (plan: Plan): boolean => getResourceLookupTables(plan).hasMounts;
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
+const hasGanesha = ({ files }: Plan) => files.some(({ path }) => path === ganeshaHostNamePath);
 
 const hasEditableFiles = (plan: Plan): boolean => (plan.balancers ?? []).length > 0 || hasStaticEntries(plan);
 
@@ -370,6 +372,8 @@ const parts: readonly ScriptPart[] = [
   { name: 'nfs-preflight', for: 'checks', in: ['migrate.sh'], when: hasNfsServer },
   { name: 'nfs-cutover', for: 'steps', in: ['migrate.sh'], when: hasNfsServer },
   { name: 'nfs-rollback', for: 'rollback', in: ['rollback.sh'], when: hasNfsServer },
+  { name: 'ganesha-check', for: 'checks', in: scriptsThatRunChecks, when: hasGanesha },
+  { name: 'ganesha-cutover', for: 'steps', in: ['migrate.sh'], when: hasGanesha },
   { name: 'replication', for: 'shared', in: scriptsThatInspectCluster, when: followsPrimary },
   { name: 'discover-servers', for: 'shared', in: scriptsThatInspectCluster, when: mayFollowDatabase },
   { name: 'replication-parameters', for: 'checks', in: scriptsThatInspectCluster, when: mayFollowDatabase },

@@ -27,7 +27,7 @@ export const rollbackChanges: ChangesByStep = {
     ['placeholders', 'On active nodes, serves each VIP from lo until Keepalived has it. Sets the sysctls arp_ignore and promote_secondaries for that time.', 'ip addr add; ip addr del; ip addr replace; ip route replace; ip route del'],
     ['neighbour-proxy', 'Does the same for IPv6, with proxy_ndp, proxy_delay, forwarding and accept_ra.', 'ip neigh proxy'],
     ['placeholder-guard', 'Takes a VIP off lo if it moves.', 'systemd-run'],
-    ['services', 'With a shared disk, deletes /etc/systemd/system/keepalived.service.d/kp2pcm-disk.conf.'],
+    ['services', 'With a shared disk, deletes /etc/systemd/system/UNIT.d/kp2pcm-disk.conf of Keepalived and the services.'],
     ['rollback', 'Starts Keepalived as it was before the migration.', 'systemctl unmask keepalived; systemctl start keepalived; systemctl enable keepalived; attrd_updater'],
     ['quiet-start', 'On active nodes, uncovers its files and reloads it. It is restarted if a VIP has moved.', 'umount; systemctl stop kp2pcm-quiet-start; systemctl reload keepalived'],
   ],

@@ -1,8 +1,8 @@
 // This file has the files and the manual steps that an NFS server needs beside its resources.
 
 import type { GaneshaService, NfsService, Service } from '../../companion/services.ts';
+import { ganeshaHostNamePath } from '../../plan/ganesha-files.ts';
 import type { ManualStep, PlanFile } from '../../plan/plan.ts';
-import { defaultWorkDirectory } from '../../plan/work-directory.ts';
 import { quoteForSystemd, quoteText } from '../../shell/quote-text.ts';
 import { listSourcePositions } from '../contribution.ts';
 import { findNfsStateDirectory } from './service-resources.ts';
@@ -11,19 +11,48 @@ import { findNfsStateDirectory } from './service-resources.ts';
 const defaultGaneshaStatePath = '/var/lib/nfs/ganesha';
 
 /**
- * Returns a systemd drop-in that makes NFS-Ganesha keep its list of clients on the shared disk. After a failover, the
- * new server then knows the clients and lets them reclaim their locks.
- * When Ganesha next starts, the drop-in copies /var/lib/nfs/ganesha to the shared disk. It then replaces the local
- * directory with a symbolic link to that copy.
+ * Ganesha derives Server_Owner and Server_Scope from the host name, unless ganesha.conf sets them. Linux reclaims no lock
+ * from a server with another scope (nfs4_reclaim_lease in fs/nfs/nfs4state.c).
+ *
+ * A further file cannot set them, because Ganesha accepts only one NFSv4 block. The name is that of a real node, because
+ * the clients already know it, and because libnfsidmap derives its domain from it. BASH_ENV leaves the unit's ExecStart
+ * as it is, which differs between the releases, and begins with `/bin/bash -c` in all from 2.8 to 16.0.
  */
-function buildSystemdDropInForGanesha(service: GaneshaService): PlanFile[] {
-  const state = findNfsStateDirectory(service, 'ganesha');
-  if (state === undefined) return [];
-  const shared = quoteText(state);
-  const move =
-    `test -d ${shared} || cp -r ${defaultGaneshaStatePath} ${shared} || mkdir ${shared}; ` +
-    `mv ${defaultGaneshaStatePath} ${defaultGaneshaStatePath}.before; ` +
-    `ln -s ${shared} ${defaultGaneshaStatePath}`;
+const ganeshaHostNameScript: PlanFile = {
+  path: ganeshaHostNamePath,
+  mode: '0644',
+  content: `# Written by kp2pcm. bash reads this file before it runs the command of ExecStart in nfs-ganesha.service.
+# The command then sees the same host name on every node. Without a private host name, it runs as usual.
+unset BASH_ENV
+file=${defaultGaneshaStatePath}/host-name
+test -s $file || { uname -n >$file && sync $file; }
+if test -s $file && unshare --uts true; then
+  exec unshare --uts /bin/bash -c "hostname --file $file; $BASH_EXECUTION_STRING"
+fi
+`,
+  why: 'gives nfs-ganesha the same server scope on all nodes, so that clients keep their locks',
+};
+
+/** Ganesha opens its list by name for each change, so migrate.sh can run this script beside the running server. */
+const buildScriptThatSharesClients = (sharedDirectory: string): PlanFile => ({
+  path: '/usr/local/lib/kp2pcm/ganesha-clients.sh',
+  mode: '0644',
+  content: `# Written by kp2pcm. Replaces the directory in which nfs-ganesha lists its clients with a link to the shared disk.
+set -e
+own=${defaultGaneshaStatePath} shared=${quoteText(sharedDirectory)}
+mkdir -p "$shared"
+if test -L $own; then exit 0; fi
+mkdir -p $own
+test -d "$shared/v4recov" || cp -rT $own "$shared"
+mv -T --backup=numbered $own $own.before
+ln -sT "$shared" $own
+sync "$shared" "$(dirname $own)"
+`,
+  why: 'moves the list of the clients of nfs-ganesha to the shared disk',
+});
+
+/** Returns the lines of the drop-in that let each server find the clients of the previous one. */
+function listLinesThatShareClients({ path }: PlanFile): string[] {
   // At each start, Ganesha reads and empties v4old, and then moves the clients of v4recov there. So a third start finds
   // no client that has not connected since the first. A client that has connected is in both directories and counts
   // twice, so that the grace period cannot end early. Ganesha empties v4old itself when a grace period ends.
@@ -31,39 +60,31 @@ function buildSystemdDropInForGanesha(service: GaneshaService): PlanFile[] {
   const mergeLists =
     `cd ${defaultGaneshaStatePath} && test -d v4old && cp -aT v4old v4recov && ` +
     "find v4old -mindepth 1 ! -regex 'v4old/node[0-9]*' -delete";
-  const lines = [
+  return [
     '# Clients take their locks back from the next server only if it knows them.',
-    '[Service]',
-    `ExecStartPre=/bin/sh -c ${quoteForSystemd(`test -L ${defaultGaneshaStatePath} || { ${move}; }`)}`,
+    `ExecStartPre=-/bin/sh ${path}`,
+    "# The RPM's unit names that directory here, and systemd before 254 refuses a link.",
+    'StateDirectory=',
     '# Without this, several starts in quick succession make the server forget its clients.',
     `ExecStartPre=-/bin/sh -c ${quoteForSystemd(mergeLists)}`,
-    ...(service.filesystem ? requireDiskForGanesha(service.filesystem.directory) : []),
-  ];
-  return [
-    createSystemdDropIn(
-      'nfs-ganesha.service',
-      lines,
-      'makes nfs-ganesha keep the state of its clients on the shared disk',
-    ),
   ];
 }
 
-/**
- * Returns the lines that skip a start on a standby node. Pacemaker would take that server for started at a failover,
- * although it has found no export. The drop-in is there before the cutover and after a rollback too, and the state
- * files of the scripts tell these times apart.
- */
-function requireDiskForGanesha(directory: string): string[] {
-  const mayStart =
-    `mountpoint -q ${quoteText(directory)} || ` +
-    `test ! -e ${defaultWorkDirectory}/cutover-begun || test -e ${defaultWorkDirectory}/holding-still`;
-  return [
-    '# While Pacemaker mounts the disk, the server starts only on the node that has it.',
-    `ExecCondition=/bin/sh -c ${quoteForSystemd(mayStart)}`,
+/** Returns the files with which clients of NFS-Ganesha can reclaim their locks after a failover. A rollback leaves them. */
+function buildFilesForGanesha(service: GaneshaService): PlanFile[] {
+  const state = findNfsStateDirectory(service, 'ganesha');
+  const sharing = state === undefined ? [] : [buildScriptThatSharesClients(state)];
+  const lines = [
+    '[Service]',
+    '# Linux gives up its locks if the server has another host name than before.',
+    `Environment=BASH_ENV=${ganeshaHostNameScript.path}`,
+    ...sharing.flatMap(listLinesThatShareClients),
   ];
+  const why = 'lets the clients of nfs-ganesha reclaim their locks on the next node';
+  return [ganeshaHostNameScript, ...sharing, createSystemdDropIn('nfs-ganesha.service', lines, why)];
 }
 
-/** Returns the restart that moves the list of the clients to the shared disk. */
+/** Returns the restart that moves the list of the clients to the shared disk. Only the plain scripts need it. */
 export function listManualStepsForGanesha(
   { name: { value, at } }: Service,
   ganesha: GaneshaService,
@@ -196,5 +217,5 @@ export function listManualStepsForNfsServer({ name: { value, at } }: Service, nf
 
 export function buildConfigFilesForNfsService({ what: serviceType }: Service): PlanFile[] {
   if (serviceType.kind === 'nfs') return buildNfsServerConfigFiles(serviceType.nfs);
-  return serviceType.kind === 'ganesha' ? buildSystemdDropInForGanesha(serviceType.ganesha) : [];
+  return serviceType.kind === 'ganesha' ? buildFilesForGanesha(serviceType.ganesha) : [];
 }

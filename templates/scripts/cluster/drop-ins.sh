@@ -7,11 +7,14 @@ remove_pacemaker_drop_ins() { # NODE UNIT...
   done
 }
 
-# Every rollback.sh removes the drop-in of the part disk-guard, because an earlier plan may have had a disk.
-get_disk_guard_file() { echo "/etc/systemd/system/$KEEPALIVED_UNIT.d/kp2pcm-disk.conf"; }
+# Every update and rollback removes the drop-ins of the part disk-guard, because an earlier plan may have had a disk.
+add_hook before_update remove_disk_guards
 
-remove_disk_guard() {
-  if [[ $dry_run == no ]]; then on_nodes "${reachable_nodes[*]}" node_remove_drop_in "$(get_disk_guard_file)"; fi
+remove_disk_guards() { if [[ $dry_run == no ]]; then on_nodes "${reachable_nodes[*]}" node_remove_disk_guards; fi; }
+
+node_remove_disk_guards() {
+  local file
+  for file in /etc/systemd/system/*.d/kp2pcm-disk.conf; do node_remove_drop_in "$file"; done
 }
 
 node_remove_drop_in() { # FILE

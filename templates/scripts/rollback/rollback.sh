@@ -153,7 +153,7 @@ elections_end=0 # By this value of SECONDS, a Keepalived that hears no adverts h
 return_vips_to_keepalived() {
   local node resource up=("${!holders[@]}" "${!placeholders[@]}") start=(systemctl start)
   if [[ -n ${plan[balancers]} ]]; then start=(node_start_lvs_without_failed_servers systemctl start); fi
-  remove_disk_guard
+  remove_disk_guards
   run on_nodes "${reachable_nodes[*]}" node_unmask_keepalived "$KEEPALIVED_UNIT"
   start_keepalived_on_active_nodes
   wait_for_keepalived_vips "${up[@]}" ||

@@ -24,24 +24,43 @@ check_mounts() {
   done
 }
 
-# A unit that somebody has started on a standby lacks its data. At a failover, Pacemaker would leave it as it is.
+# Prints `UNIT FILESYSTEM-RESOURCE` for each service that starts after a disk of its group. That disk is the last one
+# before the service, so the others are mounted too.
+list_units_with_disks() {
+  local group id disk
+  for group in ${planned[groups]}; do
+    disk=
+    for id in ${planned["members $group"]}; do
+      case ${disk:+after }${plan["agent $id"]:-} in
+        *ocf:heartbeat:Filesystem | *ocf:kp2pcm:Filesystem) disk=$id ;;
+        'after systemd:'* | 'after service:'* | 'after lsb:'*) echo "${plan["agent $id"]#*:} $disk" ;;
+        'after ocf:heartbeat:nfsserver') echo "nfs-server $disk" ;;
+        'after ocf:'*:nginx) # With another configuration, the unit is another server.
+          if [[ ${parameter_of["$id configfile"]:-} == ?(/etc/nginx/nginx.conf) ]]; then echo "nginx $disk"; fi
+          ;;
+      esac
+    done
+  done
+}
+
+# A unit that runs on a standby lacks its data. At a failover, Pacemaker would leave it as it is.
 add_hook more_checks check_units_run_only_beside_disks
 
 check_units_run_only_beside_disks() {
-  local id unit node
-  local -A node_with_disk=()
-  for id in "${planned_ids[@]}"; do
-    if [[ ${plan["agent $id"]:-} != ocf:@(heartbeat|kp2pcm):Filesystem || -z ${plan["group $id"]:-} ]]; then continue; fi
-    node_with_disk[${plan["group $id"]}]=${pacemaker["runs $id"]:-no node}
-  done
-  for id in "${planned_ids[@]}"; do
-    if [[ ${plan["agent $id"]:-} != systemd:* || -z ${node_with_disk[${plan["group $id"]:--}]:-} ]]; then continue; fi
-    unit=${plan["agent $id"]#systemd:}
-    for node in "${reachable_nodes[@]}"; do
-      if [[ $node == "${node_with_disk[${plan["group $id"]}]}" ]] || ! on_node "$node" systemctl is-active --quiet "$unit"; then continue; fi
+  local unit disk node
+  while read -r -u 3 unit disk; do
+    for node in $(list_nodes_of_disk "$disk"); do
+      if [[ $node == "${pacemaker["runs $disk"]:-}" ]] || ! on_node "$node" systemctl is-active --quiet "$unit"; then continue; fi
       report_failed_check "$unit runs on $node without its disk, so a failover to that node would fail. Run there:" \
         "systemctl stop $unit"
     done
+  done 3< <(list_units_with_disks)
+}
+
+list_nodes_of_disk() { # FILESYSTEM-RESOURCE
+  local node
+  for node in "${reachable_nodes[@]}"; do
+    if [[ -z ${plan["avoids ${plan["group $1"]} $node"]:-} ]]; then printf '%s ' "$node"; fi
   done
 }
 

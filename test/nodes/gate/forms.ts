@@ -259,7 +259,7 @@ export const forms: Readonly<Record<string, Form>> = {
     globalLines: listBalancerLines(firstWeights),
     listInstanceLines: () => [furtherVips],
   },
-  // The example of docs/guide/nfs.md, with nfs-ganesha in place of the kernel's server.
+  // The example of docs/guide/nfs.md.
   nfs: {
     nodes: ['lb1', 'lb2', 'lb3'],
     options: [],
