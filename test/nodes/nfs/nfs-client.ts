@@ -10,7 +10,7 @@ export const clientNode = 'nfs-client';
 export const tableHead = '| NFS | Event | Files | Errors | Longest pause | Lock |';
 
 /** The line of JSON that write_files.py prints after an event. */
-interface Written {
+export interface Written {
   readonly files: number;
   readonly longestPauseS: number;
   readonly errors: number;

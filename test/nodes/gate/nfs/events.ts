@@ -66,6 +66,8 @@ const repairAsAdvised =
       if (finding.test(stdout)) await followAdvice(servers, node, stdout, finding);
     });
 
+const ganeshaState = '/var/lib/nfs/ganesha';
+const rpmDropIn = '/etc/systemd/system/nfs-ganesha.service.d/00-rpm.conf';
 const crash = 'pkill -KILL -x ganesha.nfsd || :';
 const standby = {
   ...adopt('standby', 'move'),
@@ -115,6 +117,26 @@ export const nfsEvents: Readonly<Record<string, NfsEvent>> = {
     cause: run('for _ in 1 2 3; do systemctl try-restart nfs-ganesha || :; sleep 1; done'),
     pause: 'failed-service',
   },
+  // The server looks as if it had been started before the migration, so check.sh must ask for its restart.
+  'local-state': {
+    cause: async (servers, node) => {
+      await run(`rm ${ganeshaState}; cp -r ${sharedDisk.directory}/ganesha ${ganeshaState}`)(servers, node);
+      const { stdout } = await servers.runStoredScript(node, 'check.sh');
+      await followAdvice(servers, node, stdout, /still has its local state/);
+    },
+    inspection: `test -L ${ganeshaState} || echo 'the server still has its local state'`,
+    pause: 'move',
+    targets: ['active'],
+  },
+  // The unit of the RPM differs from Debian's in this line. The file sorts before kp2pcm.conf.
+  'rpm-unit': {
+    cause: run(`printf '[Service]\\nStateDirectory=nfs/ganesha\\n' >${rpmDropIn}
+      systemctl daemon-reload; systemctl restart nfs-ganesha`),
+    repair: run(`rm ${rpmDropIn}; systemctl daemon-reload`),
+    pause: 'failed-service',
+    targets: ['active'],
+  },
+  restart: { cause: run('pcs resource restart files'), pause: 'move', targets: ['active'] },
   standby,
   daemons: adopt('daemons', 'death'),
   // The notify script of a started Keepalived would mount the disk.
@@ -156,7 +178,7 @@ export const nfsEvents: Readonly<Record<string, NfsEvent>> = {
     ...standby,
     cause: async (servers, node) => {
       for (const other of servers.nodes.filter((name) => name !== node))
-        await servers.cluster.run(other, 'systemctl restart nfs-ganesha');
+        await servers.cluster.run(other, 'systemctl restart nfs-ganesha; ! systemctl is-active nfs-ganesha');
       await standby.cause(servers, node);
     },
     targets: ['active'],

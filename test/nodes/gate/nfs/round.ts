@@ -5,15 +5,16 @@ import { LiveCluster, pause } from '../../harness/live-cluster.ts';
 import { requireExitStatus } from '../../harness/plain-scripts.ts';
 import { printLine } from '../../prove/watch.ts';
 import { allTargets, type Target } from '../event.ts';
-import { type Form, getPeer, listNodes } from '../forms.ts';
+import { type Form, getPeer, listNodes, web } from '../forms.ts';
 import { patienceMs } from '../judge.ts';
 import { shortestCauseMs, waitForCheckScript, waitUntilFaultless } from '../play-event.ts';
 import { translateForm, writeReportOfForm } from '../scripts.ts';
 import { delayKeepalived, listLeftStateFiles, parseEventStep, playSteps } from '../steps.ts';
 import { prepareUpdate, rollBackWithArchivedScript } from '../update-steps.ts';
-import { type Pause, readAnnouncedPauseMs } from './announced-pauses.ts';
+import { findPauseLimitMs, type Pause } from './announced-pauses.ts';
 import { type NfsEvent, nfsEvents } from './events.ts';
 import { findLongestPauseMs, judgeMembers, judgeMountHistory, judgePlacement } from './judge.ts';
+import { startLinuxClient } from './linux-client.ts';
 import { type ClientReport, NfsServers } from './servers.ts';
 
 export const listNfsEvents = (): string[] =>
@@ -23,17 +24,24 @@ export const listNfsEvents = (): string[] =>
 
 /** A fault of all nodes lasts this much longer, so that they lose quorum and stop their resources. */
 const timeToLoseQuorumMs = 10_000;
+/** The default Grace_Period of nfs-ganesha. A pause of that length shows that a client has not reclaimed its locks. */
+const gracePeriodMs = 90_000;
 
 class NfsRound {
   readonly #servers: NfsServers;
   readonly #release: string | undefined;
   #report: string;
   #readFiles = 0;
+  #listFaultsOfLinux?: () => Promise<string[]>;
 
   constructor(servers: NfsServers, release?: string) {
     this.#servers = servers;
     this.#release = release;
     this.#report = writeReportOfForm(servers.form);
+  }
+
+  async addLinuxClient(): Promise<void> {
+    this.#listFaultsOfLinux = await startLinuxClient(this.#servers.cluster, `${web.vip}:/share`);
   }
 
   async playStep(step: string): Promise<string[]> {
@@ -57,23 +65,20 @@ class NfsRound {
 
   async #migrate(release?: string): Promise<string[]> {
     const servers = this.#servers;
-    const isFirst = !servers.isMigrated;
     await copyOutputToNode(servers.cluster, 'lb1', translateForm(servers.form, release));
     const faults = await this.#runScript(() => servers.migrate(), true);
-    const restart = /run `(pcs resource restart \S+)` once/.exec(this.#report)?.[1] ?? 'false';
-    if (isFirst)
-      faults.push(
-        ...(await this.#playEvent(
-          { cause: ({ cluster }, node) => cluster.run(node, restart), pause: 'move' },
-          'active',
-        )),
-      );
-    return faults;
+    // The manual of an earlier release asks for one restart.
+    return release === undefined ? faults : [...faults, ...(await this.playStep('restart:active'))];
   }
 
   async #rollBack(): Promise<string[]> {
-    const faults = await this.#runScript(() => this.#servers.rollBack(), false);
-    return [...faults, ...(await listLeftStateFiles(this.#servers))];
+    const servers = this.#servers;
+    const faults = await this.#runScript(() => servers.rollBack(), false);
+    for (const node of servers.nodes) {
+      const guards = await servers.cluster.run(node, 'find /etc/systemd/system -name kp2pcm-disk.conf');
+      if (guards) faults.push(`the rollback has left on ${node}: ${guards}`);
+    }
+    return [...faults, ...(await listLeftStateFiles(servers))];
   }
 
   async #runScript(run: () => Promise<CommandResult>, isMigration: boolean): Promise<string[]> {
@@ -87,8 +92,11 @@ class NfsRound {
     return faults;
   }
 
-  #getLimitMs(pause: Pause): number {
-    return readAnnouncedPauseMs(this.#report, pause);
+  #getLimitMs(pause: Pause, target?: Target): number {
+    // After a move, the server lets all clients wait for the slowest one. The timers of Linux decide when that returns.
+    return this.#listFaultsOfLinux && pause !== 'none'
+      ? gracePeriodMs
+      : findPauseLimitMs(this.#report, pause, target);
   }
 
   async #playEvent(event: NfsEvent, target: Target): Promise<string[]> {
@@ -102,10 +110,7 @@ class NfsRound {
     const during = await this.#judgeDuringCause(event, hit, waitsForRepair);
     await Promise.all(hit.map((node) => event.repair?.(servers, node)));
 
-    // MIGRATION.md has no estimate for the start of a whole cluster, so that gets the gate's usual allowance.
-    const limitMs =
-      this.#getLimitMs(target === 'other' ? 'none' : event.pause) +
-      (target === 'both' && event.pause !== 'none' ? patienceMs : 0);
+    const limitMs = this.#getLimitMs(event.pause, target);
     const after = await this.#judge(waitsForRepair ? Date.now() : beganMs, limitMs, hit[0], event.inspection);
     return [...during.map((fault) => `before the repair, ${fault}`), ...after];
   }
@@ -155,6 +160,7 @@ class NfsRound {
       ...judgeMountHistory(history),
       ...(client.damaged.length > 0 ? [`these files are missing or wrong: ${client.damaged.join(' ')}`] : []),
       ...(client.lostLocks > 0 ? ['the client has lost its lock'] : []),
+      ...((await this.#listFaultsOfLinux?.()) ?? []),
       ...(pauseMs <= limitMs ? [] : [times]),
     ];
   }
@@ -163,17 +169,20 @@ class NfsRound {
 /**
  * Migrates the form, plays the steps, reads all files again, and returns all faults. Nothing is cleaned between the steps.
  * @param release The checkout of another release, whose scripts are used until the step `update` or `regenerate`.
+ * @param hasLinuxClient True if a real Linux holds a second lock during all steps.
  */
 export async function playNfsRound(
   form: Form,
   steps: readonly string[],
   release?: string,
+  hasLinuxClient = false,
 ): Promise<string[]> {
   const name = process.env['KP2PCM_CLUSTER'] ?? `gate-${process.pid}`;
   const servers = new NfsServers(await LiveCluster.boot(name, listNodes(form)), form);
   try {
     const round = new NfsRound(servers, release);
     await servers.startKeepalived();
+    if (hasLinuxClient) await round.addLinuxClient();
     return await playSteps(['migrate', ...steps, 'read-all'], [servers], (step) => round.playStep(step));
   } finally {
     await servers.cluster.destroy();
