@@ -30,6 +30,18 @@ const rowsByEvent: Partial<Record<EventName, readonly string[]>> = {
   hang: ['The server stops answering', 'The server hangs', failedCheck],
 };
 
+/** No report may excuse a longer time. An event that is missing here moves the primary on request. */
+function findCeilingS(event: EventName): number {
+  // The agent waits 120 s for an answer, so that an overload moves nothing.
+  if (event === 'hang') return 170;
+  // DRBD's slow kernels have a token of 10 s. Corosync needs it twice, and the fencing follows.
+  if (event === 'kill-primary' || event === 'lost-link' || isCut(event)) return 35;
+  // A check or a monitor must fail several times, and PostgreSQL first tries its crash recovery.
+  if (rowsByEvent[event]?.includes(failedCheck)) return 35;
+  // The old primary stops, and the new one is promoted.
+  return 15;
+}
+
 /** Returns the longest time that the tables of MIGRATION.md give for the event whose title begins with this text. */
 export function readTimeOfRowS(report: string, title: string): number | undefined {
   const rows = report.split('\n').map((line) =>
@@ -47,11 +59,12 @@ export function readTimeOfRowS(report: string, title: string): number | undefine
   return times.length > 0 ? Math.max(...times) : undefined;
 }
 
-/** Returns the time without writes that the text of MIGRATION.md announces. It is 0 for an event that it omits. */
+/** Returns the time without writes that MIGRATION.md announces, up to the ceiling. It is 0 for an event that it omits. */
 export function readAnnouncedTimeS(report: string, event: EventName): number {
   for (const title of rowsByEvent[event] ?? []) {
     const timeS = readTimeOfRowS(report, title);
-    if (timeS !== undefined) return timeS + (event === 'kill-primary' || isCut(event) ? fencingDeviceS : 0);
+    const fencingS = event === 'kill-primary' || isCut(event) ? fencingDeviceS : 0;
+    if (timeS !== undefined) return Math.min(timeS + fencingS, findCeilingS(event));
   }
   return 0;
 }

@@ -116,6 +116,9 @@ describe('the announced time', () => {
     expect(read('fail-check')).toBeGreaterThan(read('move'));
     expect(read('overload')).toBe(0);
   });
+
+  it('does not grow with the estimate beyond a ceiling', () =>
+    expect(readAnnouncedTimeS('| The active node stops | 600 s |', 'move')).toBe(15));
 });
 
 /** Each string has the writes of one machine, with a character for each second: + is acknowledged, - has failed. */
