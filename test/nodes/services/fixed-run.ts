@@ -61,6 +61,11 @@ function checkTime(isMet: boolean, label: string, { failedMs }: Outage, limit: s
 const estimateMs = (plan: Plan, name: FailoverEventName): number =>
   estimateDowntimeByEvent(plan)?.[name].pacemakerRequestsMs ?? 0;
 
+/** A crash without `Restart=` costs the check's 2 s, and Pacemaker's 2 s until it asks for the result of a start. */
+const ceilingOfCrashMs = 4000;
+/** A failback only stops and starts two VIPs, which takes less than a second on an idle machine. */
+const ceilingOfFailbackMs = 3000;
+
 function checkEstimate(label: string, outage: Outage, limitMs: number): void {
   checkTime(isWithinLimit(outage.failedMs, limitMs), label, outage, `the estimate is ${limitMs}`);
 }
@@ -137,7 +142,8 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
     checkEstimate(
       title,
       failure,
-      event.crashes * (estimateMs(plan, 'failedCheck') + estimateMs(plan, 'failback')),
+      event.crashes *
+        Math.min(estimateMs(plan, 'failedCheck') + estimateMs(plan, 'failback'), ceilingOfCrashMs),
     );
   else checkTime(failure.failedMs <= limitMs, title, failure, `the limit is ${limitMs}`);
   // With nopreempt, the checks have no weights.
@@ -151,7 +157,12 @@ async function play(system: System, event: PlayedEvent, plan: Plan): Promise<voi
   if (event.isHarmless)
     check((await readProcessesAndStarts()) === before, `${title}: nothing moves or restarts`);
   if (event.isHarmless) check(recovery.failedMs === 0, `the end of ${title}: no request fails`);
-  else checkEstimate(`the end of ${title}`, recovery, estimateMs(plan, 'failback'));
+  else
+    checkEstimate(
+      `the end of ${title}`,
+      recovery,
+      Math.min(estimateMs(plan, 'failback'), ceilingOfFailbackMs),
+    );
   check(failure.twoOwnersMs + recovery.twoOwnersMs === 0, `${title}: no VIP is on two nodes`);
   if (!event.failsService) check(failedActions === '', `${title}: no action fails ${failedActions}`);
   if (countFailedChecks() > failuresBefore) await printLogsOfController(sinceS);

@@ -121,8 +121,11 @@ class LvsRound {
         ? Number(/its node after about (\d+) s/.exec(this.#report)?.[1])
         : 0;
     const announcedS = (readTimeOfRowS(this.#report, event.row) ?? 0) + detectionS;
+    // Whatever the report says, the cluster gets 2 s more than Keepalived to move four VIPs, and 5 s to notice a checker.
+    const ceiling = ofKeepalived.failed + (2 + Math.min(detectionS, 5)) * connectionsPerS;
+    const announced = Math.min(announcedS * connectionsPerS, ceiling);
     return {
-      failed: Math.ceil(Math.max(ofKeepalived.failed + 0.5 * connectionsPerS, announcedS * connectionsPerS)),
+      failed: Math.ceil(Math.max(ofKeepalived.failed + 0.5 * connectionsPerS, announced)),
       broken: event.endsChecker ? Infinity : ofKeepalived.broken,
     };
   }
