@@ -12,7 +12,7 @@ export interface PairState {
 }
 
 /** A failover or a shutdown fails the gate if it takes this much longer than with Keepalived. */
-export const marginMs = 10_000;
+const marginMs = 10_000;
 /** The gate waits this long for a reaction, before it goes on. The downtime is judged separately. */
 export const patienceMs = 30_000;
 
