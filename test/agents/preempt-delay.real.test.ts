@@ -18,10 +18,17 @@ beforeEach(() => {
   const recorder = `[ "$1" = -Q ] || echo "$*" >>${sandbox.folder}/attributes`;
   sandbox.writeExecutable('bin/attrd_updater', `#!/bin/sh\n${recorder}\n${updater}`);
   // This stub of `ip` takes its last argument as an IP address. It prints that address only if the test has created a
-  // marker file for it.
+  // marker file for it. `ip monitor` prints a change that the test reports within three seconds.
   sandbox.writeExecutable(
     'bin/ip',
-    `#!/bin/sh\nfor address; do :; done\n[ ! -f "${sandbox.folder}/has $address" ] || echo "2: eth0 inet $address/24"\n`,
+    `#!/bin/sh
+    cd ${sandbox.folder}
+    if [ "$2" = monitor ]; then
+      while [ -f reports-changes ] && ! cat change; do sleep 0.05; done
+      exit
+    fi
+    for address; do :; done
+    [ ! -f "has $address" ] || echo "2: eth0 inet $address/24"\n`,
   );
 });
 afterEach(() => sandbox.close());
@@ -105,6 +112,35 @@ describe('the agent ocf:kp2pcm:preempt-delay', () => {
     setNodeAttribute('kp_check', '0');
     sandbox.runRecurringMonitor();
     expect(sandbox.getAttributeHistory()).toEqual(['0', '1', '1']);
+  });
+
+  /** Starts the agent, calls `change`, and lets the kernel report a changed address. No monitor runs. */
+  function reportAfterStart(line: string, change: () => unknown): string[] {
+    writeFileSync(join(sandbox.folder, 'reports-changes'), '');
+    sandbox.runAction('start');
+    change();
+    sandbox.writeExecutable('change', `${line}\n`);
+    sandbox.waitForRecordedLines(0);
+    return sandbox.getAttributeHistory();
+  }
+
+  it.each([
+    ['inet 192.0.2.1/24', ['1', '0']],
+    ['inet6 2001:db8::1/64', ['1', '0']],
+    ['inet 192.0.2.11/24', ['1']],
+  ])('between two monitors, the new address %s leaves the values %j', (address, values) => {
+    expect(reportAfterStart(`2: eth0 ${address}`, () => simulateVipAdded('192.0.2.1'))).toEqual(values);
+  });
+
+  it('restarts the delay when a failure takes the VIP away between two monitors', () => {
+    simulateVipAdded('192.0.2.1');
+    const fail = () => [setNodeAttribute('kp_check', '1'), simulateVipRemoved('192.0.2.1')];
+    expect(reportAfterStart('Deleted 2: eth0 inet 192.0.2.1/24', fail)).toEqual(['0', '1']);
+  });
+
+  it('does not restore its attribute when an address changes after its stop', () => {
+    const stop = () => sandbox.runAction('stop');
+    expect(reportAfterStart('Deleted 2: eth0 inet 192.0.2.1/24', stop)).toEqual(['1', 'gone']);
   });
 
   it('is not running before its start and after its stop, which deletes the attribute', () => {

@@ -81,6 +81,8 @@ export const vipByKeyword = {
 };
 export const strictVip = '192.0.2.56';
 export const maintenanceFile = '/etc/keepalived/maintenance';
+/** Only the instance with preempt_delay tracks this file. */
+export const shortFailureFile = '/etc/keepalived/short-failure';
 const preemptDelayS = 40;
 const turnOffPromotion =
   'sysctl -q net.ipv4.conf.all.promote_secondaries=0 net.ipv4.conf.eth0.promote_secondaries=0';
@@ -233,13 +235,14 @@ export const forms: Readonly<Record<string, Form>> = {
       ...buildConfigBlock('global_defs', 'vrrp_strict'),
       ...buildConfigBlock('vrrp_track_process worker', 'process haproxy', 'delay 2'),
       ...buildConfigBlock('track_file maintenance', `file ${maintenanceFile}`, 'weight 0'),
+      ...buildConfigBlock('track_file short_failure', `file ${shortFailureFile}`, 'weight 0'),
     ],
     listInstanceLines: () => [
       ...[
         [...notifyScripts, 'promote_secondaries'],
         buildConfigBlock('track_process', 'worker weight 60'),
         buildConfigBlock('track_file', 'maintenance'),
-        [`preempt_delay ${preemptDelayS}`],
+        [`preempt_delay ${preemptDelayS}`, ...buildConfigBlock('track_file', 'short_failure')],
         buildConfigBlock('virtual_rules', `from ${vipByKeyword.virtual_rules} table 100 priority 500`),
         ['use_vmac'],
       ].map((lines) => ['strict_mode off', ...trackScript, ...lines]),

@@ -2,7 +2,7 @@
 import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { pause } from '../harness/live-cluster.ts';
 import { brokenService, type GateEvent, run, takeNodeOut } from './event.ts';
-import { getPeer, maintenanceFile, strictVip, vipByKeyword, web } from './forms.ts';
+import { getPeer, maintenanceFile, shortFailureFile, strictVip, vipByKeyword, web } from './forms.ts';
 import type { Pair } from './pair.ts';
 
 const only = { target: 'active', forms: ['keywords'] } as const;
@@ -15,6 +15,28 @@ async function judgeSingleMove(pair: Pair, node: string, movedVip: string): Prom
   return (await pair.readState()).vips
     .filter(({ vip, server }) => server !== (vip === movedVip ? getPeer(node) : node))
     .map(({ vip, server }) => `${server || 'no node'} answers on ${vip}`);
+}
+
+const fileFailure = { cause: run(`echo 1 >${shortFailureFile}`), repair: run(`echo 0 >${shortFailureFile}`) };
+
+/**
+ * Lets the peer recover, which starts its own preempt_delay. The node then fails only until the peer has the VIP.
+ * Returns true if the peer keeps the VIP.
+ */
+async function failWhilePeerWaits(pair: Pair, node: string, failure: typeof fileFailure): Promise<boolean> {
+  const [{ cluster }, peer, vip] = [pair, getPeer(node), vipByKeyword.preempt_delay];
+  await fileFailure.cause(pair, peer);
+  await pause(3500);
+  await waitForVipOnNode(cluster, vip, node);
+  await fileFailure.repair(pair, peer);
+  // A Keepalived that has just left FAULT must hear an advert.
+  await pause(2000);
+  await failure.cause(pair, node);
+  await waitForVipOnNode(cluster, vip, peer);
+  await failure.repair(pair, node);
+  await waitForVipOnNode(cluster, web.vip, node);
+  await pause(3000);
+  return (await cluster.findNodesWithAddress(vip)).join() === peer;
 }
 
 /** Deletes the first of two addresses in a subnet. Without promote_secondaries, the kernel deletes both. */
@@ -40,12 +62,9 @@ export const keywordEvents: Readonly<Record<string, GateEvent>> = {
   // The node is healthy again when the cause ends. It has then taken back all VIPs but one.
   delay: {
     cause: async (pair, node) => {
-      await brokenService.cause(pair, node);
-      await waitForVipOnNode(pair.cluster, vipByKeyword.preempt_delay, getPeer(node));
-      // A peer that is within its own delay needs one monitor to notice its VIP. Known faults has the shorter case.
-      await pause(4000);
-      await brokenService.repair(pair, node);
-      await waitForVipOnNode(pair.cluster, web.vip, node);
+      // Whether a monitor sees a short failure is a matter of chance, so there are several.
+      for (const failure of [brokenService, fileFailure, fileFailure])
+        if (!(await failWhilePeerWaits(pair, node, failure))) return;
     },
     listFaults: (pair, node) => judgeSingleMove(pair, node, vipByKeyword.preempt_delay),
     only,
