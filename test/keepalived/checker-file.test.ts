@@ -41,6 +41,11 @@ virtual_server 198.51.100.1 80 {
     );
   });
 
+  it('omits reload_check_config, with which Keepalived would refuse an update', () => {
+    const text = `global_defs {\nreload_check_config\n}\n${buildVirtualServerBlock(realServerBlock)}`;
+    expect(extractLvsConfiguration(text).text).not.toContain('reload_check_config');
+  });
+
   it('contains only the track_file blocks that a FILE_CHECK uses', () => {
     const check = 'real_server 198.51.100.2 80 {\nFILE_CHECK {\ntrack_file used\n}\n}';
     const text = `track_file used {\nfile /run/a\n}\ntrack_file other {\nfile /run/b\n}\n${buildVirtualServerBlock(check)}`;

@@ -65,7 +65,10 @@ const hasNotifyScripts = (plan: Plan) =>
 
 const hasSeveralGroups = ({ instances }: Plan) => new Set(instances.map(({ group }) => group)).size > 1;
 
-const needsQuietStart = (plan: Plan) => hasNotifyScripts(plan) || hasSeveralGroups(plan);
+const needsQuietStart = (plan: Plan) =>
+  hasNotifyScripts(plan) ||
+  hasSeveralGroups(plan) ||
+  plan.fates.some(({ path }) => path === 'global_defs/vrrp_startup_delay');
 
 /**
  * True if the plan has so many pcs commands that migrate.sh should run them all in one pcs process. Each start of pcs
@@ -105,6 +108,8 @@ const hasCommandsWithSecrets = ({ commandsWithSecrets = [] }: Plan): boolean =>
 const hasMounts = (plan: Plan): boolean => getResourceLookupTables(plan).hasMounts;
 const hasNfsServer = createAgentUsagePredicate(/^ocf:heartbeat:nfsserver$/);
 const hasGanesha = ({ files }: Plan) => files.some(({ path }) => path === ganeshaHostNamePath);
+
+const isBalancedBy = (keeper: string) => (plan: Plan) => plan.balancers?.[0]?.keeper === keeper;
 
 const hasEditableFiles = (plan: Plan): boolean => (plan.balancers ?? []).length > 0 || hasStaticEntries(plan);
 
@@ -444,6 +449,8 @@ const parts: readonly ScriptPart[] = [
     in: ['migrate.sh'],
     when: ({ balancers = [] }) => balancers.length > 0,
   },
+  { name: 'balancer-table', for: 'checks', in: ['migrate.sh', 'check.sh'], when: isBalancedBy('keepalived') },
+  { name: 'reload-ldirectord', for: 'updates', in: ['migrate.sh'], when: isBalancedBy('ldirectord') },
   {
     name: 'checker-password',
     for: 'checks',

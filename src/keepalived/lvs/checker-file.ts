@@ -286,6 +286,7 @@ function hasLongLine(statement: Statement): boolean {
  * The global_defs keywords that affect Keepalived's health checks (according to the source and the configuration dump
  * of 2.2.7). kp2pcm copies them into the generated keepalived.conf that runs only the load balancer.
  * startup_script and shutdown_script are left out. They are migrated together with the VIPs, so they would run twice.
+ * So is reload_check_config, with which Keepalived would refuse an update, and then end at each start.
  */
 const checkerGlobals: ReadonlySet<string> = new Set(
   `
@@ -302,7 +303,7 @@ const checkerGlobals: ReadonlySet<string> = new Set(
   bfd_priority bfd_no_swap bfd_rt_priority bfd_cpu_affinity bfd_rlimit_rttime bfd_rlimit_rtime
   lvs_netlink_cmd_rcv_bufs lvs_netlink_cmd_rcv_bufs_force
   lvs_netlink_monitor_rcv_bufs lvs_netlink_monitor_rcv_bufs_force
-  umask random_seed reload_check_config reload_time_file reload_repeat reload_file
+  umask random_seed reload_time_file reload_repeat reload_file
   config_save_dir tmp_config_directory data_use_instance json_version state_dump_file stats_dump_file json_dump_file
   `
     .trim()

@@ -225,7 +225,7 @@ const unitFile = {
   path: checkerUnitPath,
   mode: '0644',
   content: checkerUnitText,
-  why: 'runs Keepalived without VRRP as a separate unit, which the cutover step starts; options in DAEMON_ARGS or KEEPALIVED_OPTIONS do not apply to it',
+  why: 'runs Keepalived without VRRP as a separate unit, which the cutover step starts; it gets the ExecStartPre and ExecStartPost commands of keepalived.service; options in DAEMON_ARGS or KEEPALIVED_OPTIONS do not apply to it',
 } as const;
 
 /** Says what the plan assumes about the virtual servers of the nodes whose keepalived.conf was not given. */

@@ -11,7 +11,8 @@ report_lasting_outages() {
       *:nfsserver) managed+='nfs-server nfs-kernel-server ' ;;
     esac
   done
-  query_nodes "${reachable_nodes[*]}" node_report_lasting_outages "$KEEPALIVED_UNIT" "$managed" "$runs_scripts"
+  query_nodes "${reachable_nodes[*]}" node_report_lasting_outages "$KEEPALIVED_UNIT" "$managed" "$runs_scripts" \
+    "${plan[balanced_by]} ${plan[balancers]}"
   print_messages_and_risks_from_nodes
   # migrate.sh enables only a cluster that it has created, because an administrator may prefer to start one by hand.
   if is_cluster_created_by_migration; then return 0; fi
@@ -22,7 +23,7 @@ report_lasting_outages() {
   done
 }
 
-node_report_lasting_outages() { # KEEPALIVED-UNIT " MANAGED-SERVICE... " RUNS-SCRIPTS
+node_report_lasting_outages() { # KEEPALIVED-UNIT " MANAGED-SERVICE... " RUNS-SCRIPTS ["BALANCED-BY BALANCER..."]
   local text open='trusted .{1,10}active|high-availability|540[45]'
   # firewalld allows cluster traffic now, but its permanent configuration has neither a rule for that nor a `trusted`
   # zone in use. The part `ports` finds a firewall that is closed now.
@@ -36,7 +37,7 @@ node_report_lasting_outages() { # KEEPALIVED-UNIT " MANAGED-SERVICE... " RUNS-SC
 }
 
 # Reports the local settings in Keepalived's systemd unit that do not apply under Pacemaker. Values are not shown.
-node_report_unit_overrides() { # UNIT " MANAGED-SERVICE... " RUNS-SCRIPTS
+node_report_unit_overrides() { # UNIT " MANAGED-SERVICE... " RUNS-SCRIPTS ["BALANCED-BY BALANCER..."]
   local key value word text variables=''
   text=$(systemctl cat "$1" 2>/dev/null | sed ':a; /\\$/{N; s/\\\n/ /; ba}') || true
   while IFS='= ' read -r key value; do
@@ -50,8 +51,8 @@ node_report_unit_overrides() { # UNIT " MANAGED-SERVICE... " RUNS-SCRIPTS
         done
         ;;
       ExecStartP*)
-        # A pause, a wait for the network, a test of keepalived.conf and the removal of a PID file set nothing up.
-        if [[ /${value%% *} == */?(-)@(sleep|*wait-online|nm-online|keepalived|rm) ]]; then continue; fi
+        # The health checker of a load balancer gets these commands.
+        if [[ "${4:-} " == keepalived*" $this_node "* ]] || node_is_idle_start_command "$value"; then continue; fi
         echo "risk KP775 $1 has $key=${value%% *}, which will no longer run at boot. Move it to a unit of its own."
         ;;
       ExecStop*) echo "warn $1 has $key=${value%% *}, which the cluster does not run." ;;
@@ -67,6 +68,9 @@ node_report_unit_overrides() { # UNIT " MANAGED-SERVICE... " RUNS-SCRIPTS
   echo "risk KP774 $1 sets $value. Under Pacemaker, scripts get only the variables in /etc/kp2pcm/environment. Add" \
     "them there as NAME=VALUE."
 }
+
+# A pause, a wait for the network, a test of keepalived.conf and the removal of a PID file set nothing up.
+node_is_idle_start_command() { [[ /${1%% *} == */?(-)@(sleep|*wait-online|nm-online|keepalived|rm) ]]; } # COMMAND
 
 node_report_unit_without_starter() { # KEEPALIVED-UNIT UNIT
   local state command="enable $2"

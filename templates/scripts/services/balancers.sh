@@ -130,7 +130,7 @@ node_remove_real_server_checker() { # CHECKER-UNIT UNIT-FILE [FILE]
     systemctl kill --signal=SIGKILL "$1"
   fi
   systemctl stop "$1" 2>/dev/null || true
-  rm -f "${@:2}"
+  rm -f "${@:2}" "$2.d/kp2pcm.conf"
   systemctl daemon-reload
 }
 

@@ -8,7 +8,7 @@ remove_checkers_of_earlier_plan() {
     if [[ $changing == no || " ${plan[balancers]} " == *" $node "* ]] || ! on_node "$node" test -e "$unit"; then continue; fi
     warn "$node loses all its virtual servers."
     run on_node "$node" systemctl disable --now "${unit##*/}"
-    run on_node "$node" rm "$unit"
+    run on_node "$node" rm -f "$unit" "$unit.d/kp2pcm.conf"
     run on_node "$node" systemctl daemon-reload
   done
 }

@@ -78,6 +78,14 @@ describe('the unit of Keepalived', () => {
       expect.stringMatching(/^risk KP775 .*ExecStartPre=\/opt\/prepare-keepalived, /),
     ]);
   });
+
+  it.each([
+    ['keepalived lb2 lb1', 0],
+    ['keepalived lb2', 1],
+    ['ldirectord lb2 lb1', 1],
+  ])('with the balancers %s, has %i start commands that lb1 would lose', (balancers, count) => {
+    expect(inspectUnit('ExecStartPre=/sbin/ipvsadm -A', {}, `yes '${balancers}'`)).toHaveLength(count);
+  });
 });
 
 it.each([

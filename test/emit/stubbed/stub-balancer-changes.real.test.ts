@@ -58,6 +58,32 @@ it('an update leaves the active node alone if the stopped checker of the other n
   expect(existsSync(`${world.folder}/systemctl-dir1`)).toBe(false);
 });
 
+it.each([
+  'Cannot change IPVS nftables table name at a reload - please restart keepalived',
+  'New config failed validation, see /dev/null for details',
+])('an update stops at the standby if its checker logs: %s', (line) => {
+  const { status, output } = simulateDirectors().callScriptFunctions(
+    'migrate.sh',
+    `${reachAll} changing=yes holders=([vip]=dir1)
+    systemctl() { :; }; sleep() { :; }; journalctl() { echo '${line}'; }; on_node() { "\${@:2}"; }
+    reload_real_server_checkers`,
+  );
+  expect(output).toContain(`${line}\n!! ${checker} on dir2 has refused the reload`);
+  expect(status).toBe(1);
+});
+
+it.each([
+  ['echo it differs', /^NOT OK +On dir1, it differs\. Run on dir1: pcs node standby /],
+  ['test -e "$STUB_WORLD/seen" || echo it differs; : >"$STUB_WORLD/seen"', /^ok +dir1 has its real servers/],
+  ['false', /^$/],
+])('check.sh judges a comparison of the real servers that runs: %s', (comparison, finding) => {
+  const { output } = simulateDirectors().callScriptFunctions(
+    'check.sh',
+    `${reachAll}; on_node() { ${comparison}; }; verify_real_servers`,
+  );
+  expect(output).toMatch(finding);
+});
+
 it('the cutover stops if the checker ends after its start', () => {
   const { status, output } = simulateDirectors().callScriptFunctions(
     'migrate.sh',

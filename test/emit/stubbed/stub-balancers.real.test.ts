@@ -37,7 +37,11 @@ describe('in a cluster with virtual servers,', () => {
     const { output } = world.runScript('migrate.sh', ['--dry-run']);
     const lines = output.split('\n').filter((line) => line.startsWith('+'));
     const starts = lines.filter((line) => line.includes('node_start_real_server_checker'));
-    expect(starts).toEqual([`+ on_nodes 'dir1 dir2' node_start_real_server_checker ${checker}`]);
+    expect(starts).toEqual([
+      expect.stringContaining(
+        `+ on_nodes 'dir1 dir2' node_start_real_server_checker ${checker} keepalived.service `,
+      ),
+    ]);
     const lastStop = lines.findLastIndex((line) =>
       /disable --now keepalived\.service|then SIGKILL|node_stop_but/.test(line),
     );

@@ -34,10 +34,19 @@ const buildVirtualServer = (name: string, method: string, weights: Weights, ...m
     ),
   );
 
-export function listBalancerLines(natWeights: Weights): string[] {
+/** A running Keepalived refuses each reload that adds this line to global_defs. */
+export const lineThatNeedsRestart = 'nftables_ipvs';
+
+/** Keepalived's unit adds this service, which keepalived.conf does not have. */
+export const serviceOfUnit = `-u ${nat}:53`;
+export const dropInWithService = {
+  'keepalived.service.d/udp.conf': `[Service]\nExecStartPre=-/sbin/ipvsadm -A ${serviceOfUnit} -s rr\n`,
+};
+
+export function listBalancerLines(natWeights: Weights, ...globalLines: readonly string[]): string[] {
   const directWeights = Object.fromEntries(directServers.map((server) => [server, 1]));
   return [
-    ...buildConfigBlock('global_defs', 'lvs_sync_daemon eth1 inst VI_1'),
+    ...buildConfigBlock('global_defs', 'lvs_sync_daemon eth1 inst VI_1', ...globalLines),
     ...buildVirtualServer(`${nat} 80`, 'NAT', natWeights, `sorry_server ${sorry} 80`),
     ...buildVirtualServer(`${nat} ${persistentPort}`, 'NAT', natWeights, 'persistence_timeout 600'),
     ...buildVirtualServer(`${direct} 80`, 'DR', directWeights),
