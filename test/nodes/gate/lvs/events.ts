@@ -4,15 +4,19 @@ import { run, type Step, takeNodeOut } from '../event.ts';
 export interface DirectorEvent {
   readonly cause: Step;
   readonly repair: Step;
-  /** The row of MIGRATION.md that announces the downtime of the cause. */
-  readonly row: string;
+  /** New connections may fail for this long, even if they do not with Keepalived. */
+  readonly ceilingMs: number;
   /** The checker empties the kernel's table when it ends. MIGRATION.md announces that open connections then break. */
   readonly endsChecker?: true;
   /** True if lb1 keeps the VIPs in the cluster. */
   readonly keepsVips?: true;
 }
 
-const [plannedMove, death] = ['The active node stops', 'The active node dies'];
+/** The standard profile stops the four VIPs one after the other, before it starts them. A failback is such a move. */
+export const moveCeilingMs = 1000;
+/** Keepalived's own failover time, with advert_int 1. Its measured loss depends on the moment of its last advert. */
+const deathCeilingMs = 3600;
+
 const powerOn: Step = ({ cluster }, node) => cluster.powerOn(node);
 const setCables =
   (state: string): Step =>
@@ -24,22 +28,24 @@ export const directorEvents: Readonly<Record<string, DirectorEvent>> = {
   standby: {
     cause: takeNodeOut,
     repair: run('systemctl start keepalived', 'crm_standby --delete'),
-    row: plannedMove,
+    ceilingMs: moveCeilingMs,
   },
-  cable: { cause: setCables('down'), repair: setCables('up'), row: 'The active node loses its link' },
-  reboot: { cause: (pair, node) => pair.shutDown(node), repair: powerOn, row: plannedMove },
-  power: { cause: ({ cluster }, node) => cluster.powerOff(node), repair: powerOn, row: death },
+  cable: { cause: setCables('down'), repair: setCables('up'), ceilingMs: deathCeilingMs },
+  reboot: { cause: (pair, node) => pair.shutDown(node), repair: powerOn, ceilingMs: moveCeilingMs },
+  power: { cause: ({ cluster }, node) => cluster.powerOff(node), repair: powerOn, ceilingMs: deathCeilingMs },
   'killed-checker': {
     cause: run(killParentOf('keepalived'), killParentOf('keepalived-checker')),
     repair: run('systemctl start keepalived', ':'),
-    row: plannedMove,
+    // The restarted checker must fill the kernel's table again.
+    ceilingMs: 1000,
     endsChecker: true,
     keepsVips: true,
   },
   'stopped-checker': {
     cause: run('systemctl stop keepalived', 'systemctl stop keepalived-checker'),
     repair: run('systemctl start keepalived', 'systemctl restart keepalived-checker'),
-    row: plannedMove,
+    // The check must fail twice, a second apart, so that a restart moves nothing. That takes up to 3 s before the move.
+    ceilingMs: 3000 + moveCeilingMs,
     endsChecker: true,
   },
 };

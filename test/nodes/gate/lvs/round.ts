@@ -1,7 +1,6 @@
 // One round of the gate with LVS. Keepalived gets the events first, on the same nodes, as the kernel has only one CPU.
 import type { CommandResult } from '../../../../src/cli/nodes/run-command.ts';
-import { readTimeOfRowS } from '../../data/announced-times.ts';
-import { copyOutputToNode } from '../../harness/bundle.ts';
+import { copyOutputToNode, nodeOutputDirectory } from '../../harness/bundle.ts';
 import { measureConnectionsDuring } from '../../harness/connections.ts';
 import { waitForVipOnNode } from '../../harness/keepalived-nodes.ts';
 import { LiveCluster, pause } from '../../harness/live-cluster.ts';
@@ -12,12 +11,22 @@ import { followAdvice } from '../advice.ts';
 import { type Form, listKeepalivedFiles, listNodes } from '../forms.ts';
 import type { Pair } from '../pair.ts';
 import { waitForCheckScript } from '../play-event.ts';
-import { translateForm, writeReportOfForm } from '../scripts.ts';
+import { translateForm } from '../scripts.ts';
 import { listLeftStateFiles, playSteps } from '../steps.ts';
 import { prepareUpdate, rollBackWithArchivedScript } from '../update-steps.ts';
 import { Directors } from './directors.ts';
-import { type DirectorEvent, directorEvents } from './events.ts';
-import { changedWeights, direct, listBalancerLines, marked, nat, natServers } from './virtual-servers.ts';
+import { type DirectorEvent, directorEvents, moveCeilingMs } from './events.ts';
+import {
+  changedWeights,
+  direct,
+  dropInWithService,
+  lineThatNeedsRestart,
+  listBalancerLines,
+  marked,
+  nat,
+  natServers,
+  serviceOfUnit,
+} from './virtual-servers.ts';
 
 const { first, second, added, retired, sorry } = natServers;
 const addresses = [nat, direct, marked];
@@ -28,6 +37,8 @@ export const listLvsEvents = (): string[] => [
   ...Object.keys(directorEvents),
   'failed-servers',
   'empty-table',
+  'deleted-server',
+  'refused-reload',
   'started-keepalived',
 ];
 export const closingLvsSteps = ['change-servers', 'rollback'];
@@ -51,7 +62,6 @@ class LvsRound {
   readonly #lossesOfKeepalived = new Map<string, Losses>();
   #release: string | undefined;
   #form: Form;
-  #report: string;
   /** The real server behind NAT that gets new connections beside `first`. */
   #server = second;
 
@@ -59,7 +69,6 @@ class LvsRound {
     this.#directors = directors;
     this.#release = release;
     this.#form = directors.form;
-    this.#report = writeReportOfForm(directors.form);
   }
 
   async playStep(step: string): Promise<string[]> {
@@ -67,6 +76,8 @@ class LvsRound {
     if (event) return this.#playEvent(step, event);
     if (step === 'failed-servers') return this.#failServers();
     if (step === 'empty-table') return this.#emptyTable();
+    if (step === 'deleted-server') return this.#deleteServer();
+    if (step === 'refused-reload') return this.#refuseReload();
     if (step === 'started-keepalived') return this.#startKeepalived();
     if (step === 'change-servers') return this.#changeServers();
     if (step === 'regenerate') return this.#regenerate();
@@ -112,20 +123,15 @@ class LvsRound {
   /** Returns nothing for Keepalived itself, whose losses are only recorded. */
   #getAllowedLosses(
     title: string,
-    event: Pick<DirectorEvent, 'row' | 'endsChecker' | 'keepsVips'>,
+    event: Pick<DirectorEvent, 'ceilingMs' | 'endsChecker'>,
   ): Losses | undefined {
     const ofKeepalived = this.#lossesOfKeepalived.get(title);
     if (!this.#directors.isMigrated || !ofKeepalived) return undefined;
-    const detectionS =
-      event.endsChecker && !event.keepsVips
-        ? Number(/its node after about (\d+) s/.exec(this.#report)?.[1])
-        : 0;
-    const announcedS = (readTimeOfRowS(this.#report, event.row) ?? 0) + detectionS;
-    // Whatever the report says, the cluster gets 2 s more than Keepalived to move four VIPs, and 5 s to notice a checker.
-    const ceiling = ofKeepalived.failed + (2 + Math.min(detectionS, 5)) * connectionsPerS;
-    const announced = Math.min(announcedS * connectionsPerS, ceiling);
     return {
-      failed: Math.ceil(Math.max(ofKeepalived.failed + 0.5 * connectionsPerS, announced)),
+      failed: Math.max(
+        ofKeepalived.failed + 0.5 * connectionsPerS,
+        (event.ceilingMs * connectionsPerS) / 1000,
+      ),
       broken: event.endsChecker ? Infinity : ofKeepalived.broken,
     };
   }
@@ -152,13 +158,18 @@ class LvsRound {
       ...(await this.#measure(
         title,
         servers,
-        this.#getAllowedLosses(title, { row: 'Failback' }),
+        this.#getAllowedLosses(title, { ceilingMs: moveCeilingMs }),
         async () => {
           await event.repair(directors, 'lb1');
           await waitForVipOnNode(cluster, nat, 'lb1');
         },
       )),
     );
+    if (
+      directors.form.unitFiles &&
+      (await cluster.tryRun('lb1', `ipvsadm -Ln ${serviceOfUnit}`)).status !== 0
+    )
+      faults.push('lb1 lacks the service that the unit of Keepalived adds');
     return isMigrated ? [...faults, ...(await waitForCheckScript(directors, 'lb1'))] : faults;
   }
 
@@ -188,6 +199,33 @@ class LvsRound {
     const isCritical = status === 2 && stdout.includes('lacks all virtual servers');
     return [
       ...(isCritical ? [] : [`check.sh is not CRITICAL for an empty table:\n${stdout}`]),
+      ...(await waitForCheckScript(directors, 'lb1')),
+    ];
+  }
+
+  /** Somebody deletes a healthy real server from the kernel of the standby, and then follows the advice of check.sh. */
+  async #deleteServer(): Promise<string[]> {
+    const directors = this.#directors;
+    await directors.cluster.run('lb2', `ipvsadm -d -t ${nat}:80 -r ${first}:80`);
+    const { stdout } = await directors.runStoredScript('lb1', 'check.sh');
+    await followAdvice(directors, 'lb1', stdout, /On lb2, the kernel lacks the real server/);
+    return waitForCheckScript(directors, 'lb1');
+  }
+
+  /** An update has a line that needs a restart. It must fail at the standby, and the earlier script must undo it. */
+  async #refuseReload(): Promise<string[]> {
+    const directors = this.#directors;
+    const prepare = async (form: Form): Promise<CommandResult> => {
+      await copyOutputToNode(directors.cluster, 'lb1', translateForm(form));
+      return directors.runScript('lb1', `cd ${nodeOutputDirectory}; bash migrate.sh --yes --step prepare`);
+    };
+    const globalLines = listBalancerLines(changedWeights, lineThatNeedsRestart);
+    const refusal = requireExitStatus(1, await prepare({ ...this.#form, globalLines }));
+    const { stdout } = await directors.runStoredScript('lb1', 'check.sh');
+    requireExitStatus(0, await prepare(this.#form));
+    return [
+      ...(refusal.includes('on lb2 has refused the reload') ? [] : [`migrate.sh says:\n${refusal}`]),
+      ...(stdout.includes(`has the deleted real server ${retired}`) ? [] : [`check.sh says:\n${stdout}`]),
       ...(await waitForCheckScript(directors, 'lb1')),
     ];
   }
@@ -285,12 +323,15 @@ export async function playLvsRound(
 ): Promise<string[]> {
   if (!isUserModeLinux) throw new Error('This form needs IPVS. Run: npm run tool -- in-kernel gate lvs');
   const name = process.env['KP2PCM_CLUSTER'] ?? `gate-${process.pid}`;
-  const directors = new Directors(await LiveCluster.boot(name, listNodes(form)), form);
+  const usesLdirectord = steps[0] === 'ldirectord';
+  // Only the checker gets the commands of Keepalived's unit. With ldirectord, preflight stops at them.
+  const unit = usesLdirectord ? {} : { unitFiles: dropInWithService };
+  const directors = new Directors(await LiveCluster.boot(name, listNodes(form)), { ...form, ...unit });
   try {
     const round = new LvsRound(directors, release);
     await directors.startKeepalived();
     const withKeepalived = new Set(steps.filter((step) => step in directorEvents));
-    const migration = steps[0] === 'ldirectord' ? [] : ['migrate'];
+    const migration = usesLdirectord ? [] : ['migrate'];
     return await playSteps([...withKeepalived, ...migration, ...steps], [directors], (step) =>
       round.playStep(step),
     );
