@@ -15,7 +15,7 @@ export const rollbackChanges: ChangesByStep = {
   ],
   '2. hand back': [
     ['standby-rollback', 'Ends the standby of a node that a script has taken out. Keepalived stays stopped there.', 'crm_attribute --name standby'],
-    ['quiet-start', "On active nodes, covers Keepalived's files for its start. The copies have no notify lines, and a longer advert_int where the node is BACKUP.", 'mount --bind; systemd-run'],
+    ['quiet-start', "On active nodes, covers Keepalived's files for its start. The copies lack notify lines and the startup delay, and have a longer advert_int where the node is BACKUP.", 'mount --bind; systemd-run'],
     ['nfs-rollback', 'On the active node, copies /var/lib/nfs to the local disk if it is on the shared one.', 'systemctl stop NFS-HELPERS; umount /var/lib/nfs; systemctl start NFS-HELPERS'],
     ['nfs-rollback', 'Restores the NFS server as it was before the migration.', 'systemctl enable nfs-server; systemctl start nfs-server', '/etc/hosts'],
     ['replication-rollback', 'Sets whether Pacemaker manages a promotable clone of your own.', 'crm_resource --set-parameter is-managed'],

@@ -2,6 +2,7 @@
 # one once it holds the VIPs. The copy prevents two outages:
 # - Keepalived would run notify_backup, and notify_master only seconds later, so services would be down in between.
 # - The node that starts first would take the VIPs of a node whose Keepalived starts late.
+# It also skips vrrp_startup_delay, during which failover would be impossible.
 add_hook before_return suppress_notify_scripts_at_start
 add_hook holders_started restore_notify_scripts
 add_hook displaced_group find_displaced_group
@@ -109,7 +110,7 @@ node_list_files_to_hide() { # UNIT
 # Hides each configuration file behind a bind-mounted copy, which has no notify lines and slows down other nodes' VIPs.
 # It has no startup delay either. After a reload during that delay, Keepalived 2.2.8 to 2.3.1 ignores all adverts.
 node_disable_notify_scripts() { # UNIT FAILOVER-SECONDS "VIP-ON-ANOTHER-NODE..."
-  local list files file elsewhere='' count=0 delay=$(($2 + 90)) directory=/run/kp2pcm-quiet-start
+  local list files file elsewhere='' count=0 directory=/run/kp2pcm-quiet-start
   node_restore_notify_scripts "$1" reload
   list=$(node_list_files_to_hide "$1") || return 1
   mapfile -t files <<<"$list"
@@ -120,16 +121,15 @@ node_disable_notify_scripts() { # UNIT FAILOVER-SECONDS "VIP-ON-ANOTHER-NODE..."
   fi
   # The real configuration must be back before the wait of a slowed instance ends.
   if (($2 < 20)); then elsewhere=$3; fi
-  if [[ -z $elsewhere ]] && ! node_has_notify_keyword "${files[@]}"; then return 0; fi
+  if [[ -z $elsewhere ]] && ! node_has_notify_keyword "${files[@]}" && ! grep -q '^[^#!]*vrrp_startup_delay' "${files[@]}"; then
+    return 0
+  fi
   install -d -m 700 "$directory"
   if node_has_notify_keyword "${files[@]}"; then : >"$directory/has-scripts"; fi
   printf '%s\n' "${files[@]}" >"$directory/files"
-  { declare -f node_restore_notify_scripts && echo "node_restore_notify_scripts ${1@Q} reload"; } >"$directory/restore"
-  # Start a timer that restores the real configuration, in case the rollback is interrupted. It needs both triggers,
-  # because a daemon-reload restarts --on-active, and setting the clock back delays --on-calendar. With its default
-  # dependencies, it would wait for time-sync.target.
-  systemd-run --quiet --collect --unit=kp2pcm-quiet-start --on-active="$delay" --on-calendar="@$(($(date +%s) + delay))" \
-    --timer-property=AccuracySec=1s --timer-property=DefaultDependencies=no bash "$directory/restore"
+  declare -f node_restore_notify_scripts node_restore_after_interruption >"$directory/restore"
+  echo "node_restore_after_interruption ${1@Q} $2" >>"$directory/restore"
+  systemd-run --quiet --collect --unit=kp2pcm-quiet-start bash "$directory/restore"
   for file in "${files[@]}"; do
     count=$((count + 1))
     if ! { cp --preserve=all "$file" "$directory/$count" &&
@@ -140,6 +140,14 @@ node_disable_notify_scripts() { # UNIT FAILOVER-SECONDS "VIP-ON-ANOTHER-NODE..."
       return 1
     fi
   done
+}
+
+# Restores the real configuration if the rollback has not done so in time. The wait begins when Keepalived has started,
+# for which systemd allows 90 s. It covers Keepalived's election, and a peer that starts 20 s later.
+node_restore_after_interruption() { # KEEPALIVED-UNIT FAILOVER-SECONDS
+  until ((SECONDS > 90)) || systemctl is-active --quiet "$1"; do sleep 1; done
+  sleep $(($2 + 20))
+  node_restore_notify_scripts "$1" reload
 }
 
 node_restore_notify_scripts() { # KEEPALIVED-UNIT SYSTEMCTL-ACTION (reload or restart)
@@ -154,6 +162,7 @@ node_restore_notify_scripts() { # KEEPALIVED-UNIT SYSTEMCTL-ACTION (reload or re
   if systemctl is-active --quiet "$1"; then # A unit without ExecReload needs the signal.
     systemctl "$action" "$1" || systemctl kill --kill-who=main --signal=HUP "$1"
   fi
-  systemctl stop kp2pcm-quiet-start.timer 2>/dev/null || true
   rm -rf "$directory"
+  # This comes last, because that service may be the caller. An archived rollback.sh starts it with a timer.
+  systemctl stop kp2pcm-quiet-start.{timer,service} 2>/dev/null || true
 }

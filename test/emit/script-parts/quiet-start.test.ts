@@ -1,6 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { getScriptPart } from '../../../templates/scripts/index.ts';
+import { getScriptWithoutMainCall } from '../../agents/script-function.ts';
+import { planNodes } from '../../memory-tree.ts';
+import { renderVrrpPair } from '../../vrrp-instance.ts';
 
 const renderInstance = (id, lines = '') =>
   `vrrp_instance V${id} {\n${lines}virtual_router_id ${id}\nvirtual_ipaddress {\n192.0.2.${id}/24 dev eth0\n}\n}\n`;
@@ -75,3 +78,37 @@ it.each([
     expect(execFileSync('bash', ['-c', script], { input, encoding: 'utf8' })).toBe(`${action}\n`);
   },
 );
+
+it('a rollback hides the startup delay of an instance without notify scripts', () => {
+  const script = `set -eu; add_hook() { :; }; folder=$(mktemp -d); trap 'rm -r "$folder"' EXIT
+    ${getScriptPart('quiet-start').replaceAll('/run/', '$folder/')}
+    cat >"$folder/conf"; node_list_files_to_hide() { echo "$folder/conf"; }
+    mount() { cat "$2"; }; systemd-run() { :; }
+    node_disable_notify_scripts keepalived 4 ''`;
+  const input = `global_defs {\nvrrp_startup_delay 60\n}\n${renderInstance(50)}`;
+  expect(execFileSync('bash', ['-c', script], { input, encoding: 'utf8' })).toBe(
+    input.replace('vrrp_startup_delay 60', ''),
+  );
+});
+
+it.each([
+  ['vrrp_startup_delay 60', true],
+  ['router_id lb', false],
+])('with %s, the rollback of a single instance covers its configuration: %s', (line, covers) => {
+  const { plan } = planNodes(renderVrrpPair({ before: `global_defs {\n${line}\n}\n` }));
+  expect(getScriptWithoutMainCall(plan, 'rollback.sh').includes('mount --bind')).toBe(covers);
+});
+
+it('after an interrupted rollback, a node reloads its real configuration 24 s after a late start of Keepalived', () => {
+  const script = `set -eu; add_hook() { :; }; export folder=$(mktemp -d); trap 'rm -r "$folder"' EXIT
+    ${getScriptPart('quiet-start').replaceAll('/run/', '$folder/')}
+    cat >"$folder/conf"; node_list_files_to_hide() { echo "$folder/conf"; }
+    sleep() { waited=$((waited + $1)); }
+    systemctl() { if [[ $1 == is-active ]]; then ((waited >= 10)); else echo "$1 after $waited s"; fi; }
+    mount() { :; }; systemd-run() { service=("\${@:4}"); }; export -f sleep systemctl; export waited=0
+    node_disable_notify_scripts keepalived 4 192.0.2.50
+    "\${service[@]}"`;
+  expect(execFileSync('bash', ['-c', script], { input: renderInstance(50), encoding: 'utf8' })).toBe(
+    'reload after 34 s\nstop after 34 s\n',
+  );
+});

@@ -97,8 +97,8 @@ describe.skipIf(!canRunClusterTests())(
       );
       await waitForVipOnNode(cluster, vipOfLb1, 'lb2');
       await waitForVipOnNode(cluster, vipOfLb2, 'lb1');
-      // No VIP moves until a timer gives Keepalived its real configuration back, after about 90 s.
-      await breakAt(goSignal, 90 + 15, { movesVips: true });
+      // No VIP moves until each node gives Keepalived its real configuration back, after about 25 s.
+      await breakAt(goSignal, 25 + 15, { movesVips: true });
       await cluster.runOnAll('! ip -o address show dev lo | grep 192.0.2');
       await waitForVipsOnPreferredNodes(cluster, setup);
     });
