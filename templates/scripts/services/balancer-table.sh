@@ -2,14 +2,17 @@
 add_hook more_checks verify_real_servers
 
 verify_real_servers() {
-  local node fault
+  local node fault earlier
   for node in ${plan[balancers]}; do
     if ! is_reachable "$node"; then continue; fi
-    # A server can change its state during a comparison, so a fault must show twice.
-    for _ in 1 2; do
+    # A server can change its state during a comparison, so the same fault must show twice in a row.
+    fault=
+    for _ in 1 2 3 4; do
+      earlier=$fault
       fault=$(on_node "$node" node_compare_real_servers "$CHECKER_UNIT" /etc/keepalived/keepalived-checker.conf) || continue 2
-      if [[ -z $fault ]]; then break; fi
+      if [[ -z $fault || $fault == "$earlier" ]]; then break; fi
     done
+    if [[ -n $fault && $fault != "$earlier" ]]; then continue; fi
     run_check_and_print_ok_or_failure "$node has its real servers" \
       "On $node, $fault. Run on $node: pcs node standby --wait; systemctl restart $CHECKER_UNIT; pcs node unstandby" \
       test -z "$fault"

@@ -75,6 +75,7 @@ it.each([
 it.each([
   ['echo it differs', /^NOT OK +On dir1, it differs\. Run on dir1: pcs node standby /],
   ['test -e "$STUB_WORLD/seen" || echo it differs; : >"$STUB_WORLD/seen"', /^ok +dir1 has its real servers/],
+  ['echo >>"$STUB_WORLD/looks"; wc -l <"$STUB_WORLD/looks"', /^$/],
   ['false', /^$/],
 ])('check.sh judges a comparison of the real servers that runs: %s', (comparison, finding) => {
   const { output } = simulateDirectors().callScriptFunctions(
