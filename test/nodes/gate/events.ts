@@ -17,6 +17,7 @@ import { maintenanceEvents } from './maintenance-events.ts';
 import { newAddressEvents } from './new-address-events.ts';
 import { oneWayEvents } from './one-way-events.ts';
 import { serviceEvents } from './service-events.ts';
+import { systemdEvents } from './systemd-events.ts';
 
 const powerOn: Step = ({ cluster }, node) => cluster.powerOn(node);
 const [loseAddress, restoreAddress] = ['ip address del $own dev eth0', 'ip address add $own brd + dev eth0'];
@@ -115,6 +116,7 @@ export const events: Readonly<Record<string, GateEvent>> = {
     only: { target: 'active', forms: ['default', 'managed'] },
   },
   ...serviceEvents,
+  ...systemdEvents,
   ...keywordEvents,
   ...maintenanceEvents,
   ...newAddressEvents,

@@ -2,7 +2,7 @@
 import { type GateEvent, run } from './event.ts';
 
 /** Runs prerm, preinst and postinst as an upgrade does. */
-const upgrade = (packages: string): string => `dpkg-reconfigure --frontend=noninteractive ${packages}`;
+export const upgrade = (packages: string): string => `dpkg-reconfigure --frontend=noninteractive ${packages}`;
 
 export const maintenanceEvents: Readonly<Record<string, GateEvent>> = {
   'service-upgrade': {

@@ -2,7 +2,7 @@
 import { brokenService, type GateEvent, inTurn, onPeer, run, type Target, takeNodeOut } from './event.ts';
 import { earlyVipFile, slowStopFile } from './forms.ts';
 
-const onlyOn = (target: Target): NonNullable<GateEvent['only']> => ({ target, forms: ['managed'] });
+export const onlyOn = (target: Target): NonNullable<GateEvent['only']> => ({ target, forms: ['managed'] });
 
 const crashLoop = {
   cause: run('touch /run/api.broken; systemctl kill --signal=KILL api; sleep 12'),
@@ -13,7 +13,7 @@ const crashLoop = {
  * The command of docs/guide/services.md. Pacemaker can count a start as failed if a cleanup interrupts it. As in an
  * administrator's shell, the cleanup also runs after the wait has timed out, which is a known fault with Pacemaker 3.0.
  */
-const cleanUp = 'set +e; crm_resource --wait --timeout=120; pcs resource cleanup';
+export const cleanUp = 'set +e; crm_resource --wait --timeout=120; pcs resource cleanup';
 
 const leaveSlowly = inTurn(run(`touch ${slowStopFile}`), takeNodeOut);
 const printTroubledStops = "crm_mon -1 | grep -E 'pool.*Stopping|pool.stop' || :";
@@ -68,6 +68,9 @@ export const serviceEvents: Readonly<Record<string, GateEvent>> = {
       sleep 1; systemctl start pool`,
     ),
     inspection: printTroubledStops,
+    // Keepalived gets its start after 5 s, but the cluster only after its monitor of 15 s. The stop and the start then
+    // take 2 s each, and `rise` takes 4 s.
+    ceilingMs: 30_000,
     only: onlyOn('both'),
   },
   'ten-restarts': {
