@@ -52,8 +52,12 @@ is_number_of_seconds() {
 
 # Runs a track script once, and sets the check's result according to Keepalived's rise and fall counts.
 run_track_command_check() {
-  status=137 problem=
-  if ! is_previous_script_run_stuck; then call_with_split_arguments run_command "$command"; fi
+  for _ in 1 2 3 4 5; do
+    status=137 problem=
+    if ! is_previous_script_run_stuck; then call_with_split_arguments run_command "$command"; fi
+    # While systemd re-executes itself, `systemctl is-active` exits with 1 or times out. An inactive unit gives 3 or 4.
+    case "$status ${command%% *}:$command" in '1 '*systemctl:*is-active* | '143 '*systemctl:*is-active*) sleep 1 ;; *) break ;; esac
+  done
   case $problem in
     missing | refused)
       streak=0
