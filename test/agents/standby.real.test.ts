@@ -8,7 +8,7 @@ import { requireTool } from '../require-tool.ts';
 import { TrackAgentSandbox } from './track-agent-sandbox.ts';
 
 /** Runs kp2pcm-standby with Pacemaker's tools on a CIB file. Each step returns the value of the standby. */
-function createNode(resources = '') {
+function createNode(resources = '', history = '') {
   const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-standby-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text, { mode: 0o755 });
@@ -19,7 +19,7 @@ function createNode(resources = '') {
     'cib.xml',
     `<cib validate-with="pacemaker-3.0" epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/>
     <nodes><node id="1" uname="lb1"/></nodes><resources>${resources}</resources><constraints/></configuration>
-    <status><node_state id="1" uname="lb1" join="member"/></status></cib>`,
+    <status><node_state id="1" uname="lb1" join="member">${history}</node_state></status></cib>`,
   );
   const env = {
     PATH: `${folder}:${process.env['PATH']}`,
@@ -73,6 +73,35 @@ describe.skipIf(!requireTool('cibadmin'))('kp2pcm-standby', () => {
     utimesSync(sandbox.getStateFile('web'), 0, 0);
     expect(step(notify)).toBe('yes');
   });
+
+  it('takes a serving node out at once, even if the test of the unit has failed before the script', () => {
+    const { step } = createNode(cloneAndVip);
+    step(startVip);
+    const sandbox = new TrackAgentSandbox('track-script');
+    onTestFinished(() => sandbox.close());
+    sandbox.startResource('web', { command: '/bin/true' });
+    sandbox.startResource('web_unit', { command: '/bin/false' });
+    expect(step(`HA_RSCTMP=${sandbox.stateFolder} standby --by=web || :`)).toBe('yes');
+  });
+
+  it.each([
+    ['monitor', 4, 0, 'off'],
+    ['start', 4, 200, 'off'],
+    ['monitor', 4, 200, 'yes'],
+    ['monitor', 0, 0, 'yes'],
+  ])(
+    'after a %s of a unit with the status %i, %i s ago, sets the standby to %s',
+    (operation, status, ageS, standby) => {
+      const failure = `<lrm id="1"><lrm_resources><lrm_resource id="p" class="systemd" type="squid">
+      <lrm_rsc_op id="p_last_failure_0" operation="${operation}" op-status="${status}"
+      last-rc-change="${Math.floor(Date.now() / 1000) - ageS}"/></lrm_resource></lrm_resources></lrm>`;
+      const { step } = createNode(cloneAndVip, failure);
+      step('touch -d 2000-01-01 track-web.state.script.state');
+      expect(step('standby --by=web || :')).toBe(standby);
+      // The unit gets its minute to start, even if Pacemaker forgets the failure.
+      expect(step(`cibadmin --delete --xpath //lrm; standby --by=web || :`)).toBe(standby);
+    },
+  );
 
   it.each(['a minute is over', 'it serves a VIP'])(
     'lets a cloned service start, without a result despite `exit 0`, until %s',

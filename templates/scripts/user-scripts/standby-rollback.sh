@@ -1,7 +1,30 @@
 # A node that a script has put on standby stays out after the rollback, as if the script had stopped Keepalived.
+add_hook before_maintenance wait_for_postponed_standbys
 add_hook before_return record_nodes_that_stay_out
 add_hook stays_out does_node_stay_out
 add_hook at_end remove_script_copies
+
+# In a node's first minute, a script that asks for a standby only loses its result. Under Keepalived, it would stop the
+# Keepalived that must take that node's VIPs over. So the cluster must first decide whether the node stays.
+wait_for_postponed_standbys() {
+  local waiting patience=75
+  if [[ $dry_run == yes || -z $control_node || -z $own_resources ]] || is_in_maintenance_mode; then return 0; fi
+  while read_cluster_status "$control_node" && waiting=$(list_checks_without_result) && [[ -n $waiting ]] && ((patience-- > 0)); do
+    if ((patience == 74)); then say "Waiting about a minute at most for a result of:$waiting"; fi
+    sleep 1
+  done
+}
+
+list_checks_without_result() {
+  local item node id
+  for item in ${plan[watched]}; do
+    for node in "${nodes[@]}"; do
+      id=$(find_check_resource "$item" "$node")
+      if [[ ${parameter_of["$id command"]:-} != *kp2pcm* || ${pacemaker["node $node"]:-} != online ]]; then continue; fi
+      if [[ -z ${pacemaker["attribute $node $item"]:-} ]]; then printf ' %s on %s' "$id" "$node"; fi
+    done
+  done
+}
 
 # The cluster is in maintenance mode, so the end of the standby starts nothing.
 record_nodes_that_stay_out() {

@@ -24,7 +24,7 @@ const graceOfClonesMs = 60_000;
 const longestFailureMs = 330_000;
 
 /** Returns how long a pair may take to react to the cause of an event. */
-export const getReactionLimitMs = ({ form }: Pair): number =>
+const getReactionLimitMs = ({ form }: Pair): number =>
   patienceMs + (form.options.includes('--manage-services') ? graceOfClonesMs : 0);
 
 /** Waits until two looks in a row find no fault. Returns the faults that are left when the time is up. */

@@ -9,17 +9,11 @@ import { refuseRollbackAfterDrift } from './drifted-configuration.ts';
 import { brokenService } from './event.ts';
 import { events } from './events.ts';
 import { type Form, getPeer, listMachines, listNodes } from './forms.ts';
-import { getActiveNode, judgeServer } from './judge.ts';
+import { getActiveNode, judgeServer, patienceMs } from './judge.ts';
 import { listLeakedPasswords } from './leaked-passwords.ts';
 import { countRequestsDuring, describeGaps } from './lost-requests.ts';
 import { Pair } from './pair.ts';
-import {
-  getReactionLimitMs,
-  playEvent,
-  waitForCheckScript,
-  waitForRecovery,
-  waitUntilFaultless,
-} from './play-event.ts';
+import { playEvent, waitForCheckScript, waitForRecovery, waitUntilFaultless } from './play-event.ts';
 import { translateForm } from './scripts.ts';
 import { delayKeepalived, listLeftStateFiles, parseEventStep, playSteps } from './steps.ts';
 import { prepareUpdate, rollBackWithArchivedScript } from './update-steps.ts';
@@ -74,7 +68,7 @@ async function rollBackAfterFailover(pairs: Pairs): Promise<string[]> {
   const pair = pairs.tested;
   const node = getActiveNode(await pair.readState());
   await brokenService.cause(pair, node);
-  const faults = await waitUntilFaultless(getReactionLimitMs(pair), async () =>
+  const faults = await waitUntilFaultless(patienceMs, async () =>
     judgeServer(await pair.readState(), getPeer(node)),
   );
   faults.push(...(await rollBack(pairs)));
