@@ -107,7 +107,7 @@ exit_like_nagios_plugin() { # STATUS
   text="${names[$1]} - ${lines[0]:8}"
   if ((${#text} > 183)); then text="${text:0:180}..." more=yes; fi
   if [[ ${lines[1]:-} == ' '* ]]; then
-    if ((${#text} + ${#lines[1]} - 7 <= 183)); then text+=${lines[1]:7}; else more=yes; fi
+    if ((${#text} + ${#lines[1]} - 7 <= 200)); then text+=${lines[1]:7}; else more=yes; fi
   fi
   for line in "NOT OK  ${faults[0]%%. *}" "${lines[@]:1}"; do
     line=${line%.}
@@ -115,6 +115,7 @@ exit_like_nagios_plugin() { # STATUS
     if [[ $line == ' '* || $text == *"${line:8}"* ]]; then continue; fi
     if ((${#text} + ${#line} - 5 <= 183)); then text+=" / ${line:8}"; fi
   done
+  if ((${#text} > 183)); then more=''; fi # The remedy matters more than this reference.
   echo "$text${more:+ (more: check.sh)}"
   trap - EXIT
   exit "$1"

@@ -25,7 +25,7 @@ check_units_behind_vips() {
     else
       [[ " ${pacemaker["runs $id"]:-} " != *" $node "* ]]
     fi || continue
-    rank=fault report_failed_check "$unit is down on $node, which holds the VIPs of $group. Repair it, and run there:" \
+    rank=fault report_failed_check "$unit is down on $node, which holds $group. Repair it, and run there:" \
       "systemctl reset-failed $unit; $WAIT_FIRST pcs resource refresh $id"
   done < <(list_units_behind_vips)
 }

@@ -69,7 +69,11 @@ it('rollback.sh enables the unit of a notify script without starting it, also fr
 });
 
 it.each([
-  ['lb1', 2, /^CRITICAL - haproxy is down on lb1, which holds the VIPs of VI_1/],
+  [
+    'lb1',
+    2,
+    /^CRITICAL - haproxy is down on lb1, which holds VI_1.* reset-failed haproxy; .* refresh haproxy$/m,
+  ],
   ['lb2', 1, /^WARNING - lb1: haproxy is down/],
 ])('check.sh --brief, with the VIP on %s and haproxy down on lb1, exits with %i', (holder, code, line) => {
   answerOnNodes('failed', 'active');

@@ -163,14 +163,12 @@ describe.skipIf(!canRunClusterTests())('a pair with a notify script and a manage
   it('keeps the VIP with a broken service because of its small weight, which is CRITICAL for check.sh', async () => {
     const configuration = '/etc/haproxy/haproxy.cfg';
     await cluster.run('lb1', `mv ${configuration} /root; systemctl stop haproxy`);
-    const brief = await runScript(cluster, 'lb1', 'check.sh', '--brief');
-    // The remedy is too long for this line.
-    expect(brief.stdout).toMatch(/^CRITICAL - haproxy is down on lb1.*\(more: check\.sh\)$/m);
-    const { stdout } = await runScript(cluster, 'lb1', 'check.sh');
+    const { stdout } = await runScript(cluster, 'lb1', 'check.sh', '--brief');
+    expect(stdout).toMatch(/^CRITICAL - haproxy is down on lb1/);
     await waitForIdleCluster();
     await cluster.run(
       'lb1',
-      `mv /root/haproxy.cfg ${configuration}; ${/haproxy is down on lb1.*\n.*run there: (.*)/.exec(stdout)?.[1]}`,
+      `mv /root/haproxy.cfg ${configuration}; ${/run there: ([\w ;=-]+)/.exec(stdout)?.[1]}`,
     );
     await waitUntil(
       'haproxy runs',
