@@ -55,6 +55,6 @@ it('any other unit becomes a clone, and the report has its delays', () => {
   expect(describeDelaysByUnits(translatePair('pidof nginx').plan)).toMatchObject({
     action: '100 s',
     units: 'nginx',
-    crashLoop: '80 s',
+    crashLoop: '25 s',
   });
 });

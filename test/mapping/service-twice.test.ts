@@ -81,7 +81,7 @@ it.each(['postgresql', 'postfix', 'openvpn'])(
 );
 
 it.each([
-  ['beside a check with interval 3', '', '10s'],
+  ['beside a check with interval 3', '', '15s'],
   [
     'from kp2pcm.yaml whose check has interval 3',
     'services:\n  web:\n    follows: VI_1\n    agent: systemd:nginx\n',

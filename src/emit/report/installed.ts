@@ -174,7 +174,9 @@ function listBackgroundProcesses(plan: Plan): string[] {
 export function buildSectionAboutChangesOnNodes(plan: Plan) {
   const { cluster, nodes, properties, scripts = [] } = plan;
   const formatSetting = ([name, value]: readonly string[]) => `\`${name}=${value}\``;
-  const timers = properties.filter(({ name }) => name === 'transition-delay' || name === 'dc-deadtime');
+  const timers = properties.filter(({ name }) =>
+    ['transition-delay', 'dc-deadtime', 'cluster-delay'].includes(name),
+  );
   const ownAgents = listUsedKp2pcmAgents(plan);
   return {
     ownAgents,

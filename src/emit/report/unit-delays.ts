@@ -5,8 +5,9 @@ import type { Operation, Plan, Primitive } from '../../plan/plan.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import { shortenListOfServices } from './gain-and-cost/situation.ts';
 
-/** Pacemaker waits this much longer than the timeout for an action that stays pending: the default of cluster-delay. */
-const clusterDelayMs = 60_000;
+/** Pacemaker waits this much longer than the timeout for an action that stays pending. */
+const readClusterDelayMs = ({ properties }: Plan): number =>
+  parseDurationMs(properties.find(({ name }) => name === 'cluster-delay')?.value ?? '60s');
 
 const findLongestTimeoutMs = (operations: readonly Operation[]): number =>
   operations.reduce(
@@ -29,7 +30,7 @@ export function estimateCrashLoopDelayMs(plan: Plan): number {
   const monitors = listUnits(plan).flatMap((unit) =>
     unit.operations.filter(({ name }) => name === 'monitor'),
   );
-  return monitors.length === 0 ? 0 : findLongestTimeoutMs(monitors) + clusterDelayMs;
+  return monitors.length === 0 ? 0 : findLongestTimeoutMs(monitors) + readClusterDelayMs(plan);
 }
 
 /** Returns for how long the managed units can hold up a failover, or null if the plan has none. */
@@ -49,6 +50,6 @@ export function describeDelaysByUnits(
     followers: formatNames(followers),
     stopOfFollowers: formatSeconds(findLongestTimeoutMs(stops)),
     crashLoop: formatSeconds(crashLoopMs),
-    monitor: formatSeconds(Math.max(0, crashLoopMs - clusterDelayMs)),
+    monitor: formatSeconds(Math.max(0, crashLoopMs - readClusterDelayMs(plan))),
   };
 }

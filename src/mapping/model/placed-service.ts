@@ -95,6 +95,8 @@ export interface PlacedService extends Service {
     readonly unit: string;
     readonly nodes: readonly string[];
     readonly origin: Origin;
+    /** True if the check restarted the unit. */
+    readonly wasRestarted?: boolean;
     /** The notify scripts that started and stopped the unit. */
     readonly scripts?: readonly NotifyScript[];
   };

@@ -39,6 +39,19 @@ After=kp2pcm-wait@%N.service
   why: 'lets a start by hand wait for a stop by Pacemaker',
 };
 
+/**
+ * Takes the place of a script that restarted the unit, because Pacemaker's monitor is rarer than that script was. It
+ * works beside any Restart=, and not after a stop on request. The exit status of an error is left to Pacemaker, because
+ * systemd would repeat a slow start that fails without end.
+ */
+const restartAfterCrash: Settings = {
+  text: `# The check of Keepalived restarted this service. systemd now does that if it crashes, is killed or quits.
+[Service]
+RestartForceExitStatus=0 SIGTERM SIGKILL SIGSEGV SIGBUS SIGABRT SIGILL SIGFPE
+`,
+  why: 'restarts the service after a crash',
+};
+
 /** Pacemaker deletes its drop-in before a stop, and writes it before a start. So most starts skip this unit. */
 const waitingUnit = String.raw`# Written by kp2pcm. Any error ends the wait, and the service starts.
 [Unit]
@@ -60,7 +73,7 @@ ExecStart=-/bin/sh -c "systemctl is-active pacemaker && node=$$(timeout 1 crm_no
  * @param nodes The nodes on which the cluster runs the unit.
  */
 export function buildUnitDropIn(
-  { what, place, dependentGroups }: PlacedService,
+  { what, place, dependentGroups, found }: PlacedService,
   nodes: readonly string[],
   { cluster }: RuleContext,
 ): PlanFile[] {
@@ -71,6 +84,7 @@ export function buildUnitDropIn(
   const settings = [
     ...(isClone ? [startAfterStop] : []),
     ...(!isClone || dependentGroups.length > 0 ? [startLimit] : []),
+    ...(found?.wasRestarted ? [restartAfterCrash] : []),
   ];
   const waiting: PlanFile = {
     path: `/etc/systemd/system/kp2pcm-wait@${unit}.service`,

@@ -14,7 +14,7 @@ wait_until_idle() { # [SECONDS, after which it returns without a warning]
 }
 
 # Each cleanup that a script advises begins with this command. A cleanup during the start of a systemd unit holds up all
-# failovers for 80 s, and can stop the unit. The limit is for a cluster that never gets idle.
+# failovers for up to 80 s, and can stop the unit. The limit is for a cluster that never gets idle.
 WAIT_FIRST='crm_resource --wait --timeout=120;'
 
 read_cluster_property() { # NAME

@@ -63,7 +63,7 @@ it('the first lines name the time for which a managed unit can hold up a failove
     lines: 'track_script {\nweb\n}',
   });
   expect(readSummary(planNodes(pair, { manageServices: true }).plan)).toMatch(
-    /Risks .*delays a failover by up to 100 s \(80 s for a restart by systemd, 20 s since Pacemaker 3.0.1\)/,
+    /Risks .*delays a failover by up to 100 s \(25 s for a restart by systemd, 20 s since Pacemaker 3.0.1\)/,
   );
   expect(readSummary(planNodes(pair).plan)).not.toContain('hanging unit');
 });

@@ -188,7 +188,7 @@ export const events: readonly PlayedEvent[] = [
   {
     title: 'a start after a bad configuration on all nodes',
     failsService: true,
-    prepare: (scene) => runOnAll(scene, `${breakConfigurations}; systemctl restart ${units} || :; sleep 12`),
+    prepare: (scene) => runOnAll(scene, `${breakConfigurations}; systemctl restart ${units} || :; sleep 20`),
     cause: async (scene) => {
       await runOnAll(scene, `${fixConfigurations}; ${startUnits(scene)}`);
       // Pacemaker may stop a service again that it had given up just before this start.

@@ -78,7 +78,7 @@ Restart=on-failure\n${settings}\n[Install]\nWantedBy=multi-user.target\nAlias=ol
 }
 
 /** Pacemaker gives up a monitor after its timeout and cluster-delay. */
-const longestMonitorMs = 80_000;
+const longestMonitorMs = 25_000;
 
 export interface ServiceAction {
   readonly name: string;

@@ -7,6 +7,7 @@ import { listServiceAliases } from '../../../keepalived/services/service-idioms.
 import type { ElementIds } from '../../../plan/element-ids.ts';
 import { describeOriginOfClusterElement, formatInterval } from '../../contribution.ts';
 import { createServiceDefinitionForUnit, type PlacedService } from '../../model/placed-service.ts';
+import { computeNodeScores, translateNopreemptToStickiness } from '../../model/scores.ts';
 import { chooseSharedOrPerNodeRules, listNodesWithVrrpInstance } from '../../model/tracking.ts';
 import {
   type AnalysedCheck,
@@ -84,6 +85,22 @@ export function createClonesOfCheckedServices(
   return { clones, clonesBesideChecks, keptChecks };
 }
 
+/**
+ * A clone is monitored no more often than in the usual tutorials. Before Pacemaker 3.0.1, a monitor fails if systemd
+ * re-executes itself at that moment, and Pacemaker then restarts the healthy unit (execute_after_loadunit in
+ * lib/services/systemd.c). Any restart also holds up a move, so the check should notice a failure first.
+ */
+const monitorOfCloneMs = 15_000;
+
+/** True if a failure of the check takes the VIPs of a group off any node. */
+function movesVipsAtFailure({ group, effects }: AnalysedCheck['tracked'][number]): boolean {
+  const scores = computeNodeScores(group).map(({ score }) => score);
+  const lead = translateNopreemptToStickiness(group).sticky
+    ? Infinity
+    : Math.max(...scores) - Math.min(...scores);
+  return effects.every(({ weight }) => weight === 0 || Math.abs(weight) > lead);
+}
+
 function convertTrackScriptToClone(
   check: AnalysedCheck,
   unit: string,
@@ -93,13 +110,15 @@ function convertTrackScriptToClone(
   const { kind, name, nodes, inScript, intervalMs, definitions } = check;
   const block = `${kind === 'script' ? 'vrrp_script' : 'vrrp_track_process'} ${name}`;
   const why = `runs ${unit} on every node, and ${block} still decides where the VIPs run`;
-  // A restart holds up a move, so the check should usually be first. But a script that restarted the service sets the pace.
   const wasRestarted = inScript.some(({ role, controlsService }) => role === 'replaced' && controlsService);
-  const interval = formatInterval(wasRestarted ? intervalMs : Math.max(intervalMs, 10_000));
+  // If the VIPs stay with a failed service, the monitor must be as quick as the script that restarted it.
+  const isUrgent = wasRestarted && !check.tracked.every(movesVipsAtFailure);
+  const interval = formatInterval(isUrgent ? intervalMs : Math.max(intervalMs, monitorOfCloneMs));
   return {
     ...createServiceDefinitionForUnit(id, sourcePosition, {
       unit,
       nodes,
+      wasRestarted,
       origin: describeOriginOfClusterElement('managed-service', 'approximate', why, definitions),
     }),
     place: { kind: 'clone', after: [], neededBy: [] },

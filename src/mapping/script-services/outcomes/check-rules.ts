@@ -404,7 +404,7 @@ function reportWhyCheckWasNotReplaced({
       help: `no action is needed. To let the cluster run ${unit}, give it a unit with a main process, and collect again`,
     },
     'restarts-without-end': {
-      detail: `According to the facts, systemd restarts ${unit} without end. As a resource, its crash loop on any node could delay every failover by 80 s.`,
+      detail: `According to the facts, systemd restarts ${unit} without end. As a resource, its crash loop on any node could delay every failover by a minute or more.`,
       help: `no action is needed. To let the cluster run ${unit} anyway, name it under checks in kp2pcm.yaml`,
     },
     workloads: {
