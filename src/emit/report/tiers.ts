@@ -120,7 +120,6 @@ export const tiers: readonly Tier[] = [
       ['the quorum device', ({ cluster }) => cluster.quorumDevice !== undefined],
       ['fencing devices', ({ cluster }) => cluster.fencing === 'devices'],
       ['disks and nfs-ganesha', (plan) => getResourceLookupTables(plan).services.some(isStorage)],
-      ['`--manage-services`', hasManagedUnits],
       ['`--plain`', ({ plain }) => plain === true],
       ['updates'],
       ['check.sh'],
@@ -155,6 +154,8 @@ export const tiers: readonly Tier[] = [
         (plan) => getResourceLookupTables(plan).hasMounts && plan.cluster.fencing === 'none',
       ],
       ['`use_vmac` or `use_ipvlan` without its interface', changesMacAddress],
+      // Before Pacemaker 3.0.1, an upgrade of systemd or libc can restart a healthy unit, and so move a VIP.
+      ['`--manage-services`', hasManagedUnits],
       ['`--agents fast`', (plan) => profileOf(plan) === 'fast'],
       ['mail alerts', ({ alerts }) => alerts.length > 0],
       ['joining an existing cluster'],

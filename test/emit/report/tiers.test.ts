@@ -66,12 +66,12 @@ it('the NFS form is stable, but not as a pair or without its fencing', async () 
 });
 
 it.each([
-  ['nginx', ''],
-  ['postgresql', 'Experimental: databases and DRBD.'],
-  ['mariadb', 'Experimental: databases and DRBD.'],
-  ['redis-server', 'Experimental: databases and DRBD.'],
-  ['drbd', 'Experimental: databases and DRBD.'],
-  ['nfs-server', "Limited: the kernel's NFS server."],
+  ['nginx', 'Limited: `--manage-services`.'],
+  ['postgresql', 'Limited: `--manage-services`. Experimental: databases and DRBD.'],
+  ['mariadb', 'Limited: `--manage-services`. Experimental: databases and DRBD.'],
+  ['redis-server', 'Limited: `--manage-services`. Experimental: databases and DRBD.'],
+  ['drbd', 'Limited: `--manage-services`. Experimental: databases and DRBD.'],
+  ['nfs-server', "Limited: the kernel's NFS server, `--manage-services`."],
 ])('a pair that manages the unit %s is named %j', (unit, text) => {
   const before = `vrrp_script chk {\nscript "/usr/bin/systemctl is-active ${unit}"\n}\n`;
   const files = renderVrrpPair({ before, lines: 'track_script {\nchk\n}' });
