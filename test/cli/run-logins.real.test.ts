@@ -1,7 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, symlinkSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { extractStoredSite } from '../earlier-releases/stored/archive.ts';
 import { ensureRhelPrograms } from '../nodes/other-systems/rhel-programs.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { asAdmin, asRoot, env, renderScript, useMockHosts } from './mock-hosts.ts';
@@ -163,12 +162,11 @@ describe.skipIf(!canRun)('the commands that a script advises under kp2pcm run', 
   });
 });
 
-it.skipIf(!canRun).each(['0.1.0', '0.2.0', '0.3.0'])(
+it.skipIf(!canRun).each(['0.1.0', '0.2.0', '0.4.0', '1.0.0'] as const)(
   'kp2pcm run starts the migrate.sh of %s',
   async (release) => {
     setUp('');
-    const archive = fileURLToPath(new URL(`../nodes/live/archived/${release}.tar.gz`, import.meta.url));
-    execFileSync('tar', ['-C', workplace.path('out'), '-xzf', archive]);
+    extractStoredSite(release, workplace.path());
     expect(await run(['--login', 'web-1', 'out/migrate.sh', '--help'])).toMatchObject({
       exitCode: 0,
       stdout: expect.stringContaining('--dry-run'),

@@ -1,6 +1,5 @@
 import { agentText } from '../../../templates/agents/index.ts';
 import type { PartName } from '../../../templates/scripts/index.ts';
-import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
 import { checkerSecretFile } from '../../keepalived/lvs/checker-file.ts';
 import { standbyProgram } from '../../keepalived/scripts/line-edits.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
@@ -79,7 +78,7 @@ const shouldBatchPcsCommands = ({ commands }: Plan) =>
 
 const usesKp2pcmVipAgent = (plan: Plan) =>
   getResourceLookupTables(plan).primitives.some(({ agent }) =>
-    /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(toCurrentAgentName(agent)),
+    /^ocf:kp2pcm:(?:vip|address|addresses)$/.test(agent),
   );
 
 const hasVipsOfFamily = (family: PlanAddress['family']) => (plan: Plan) =>
@@ -122,7 +121,8 @@ const parts: readonly ScriptPart[] = [
   { name: 'hooks', for: 'shared', in: allScripts },
   { name: 'nodes', for: 'shared', in: allScripts },
   { name: 'state-files', for: 'shared', in: allScripts },
-  { name: 'earlier-releases', for: 'updates', in: allScripts },
+  { name: 'plain-state', for: 'updates', in: allScripts },
+  { name: 'unsupported-cluster', for: 'updates', in: scriptsThatChangeCluster },
   { name: 'pcs-commands', for: 'shared', in: scriptsThatInspectCluster },
   { name: 'plan', for: 'shared', in: scriptsThatInspectCluster },
   { name: 'scores', for: 'shared', in: scriptsThatInspectCluster },
@@ -407,7 +407,6 @@ const parts: readonly ScriptPart[] = [
   { name: 'replication-restart', for: 'updates', in: ['migrate.sh'], when: followsPrimary },
   { name: 'replication-cutover', for: 'steps', in: ['migrate.sh'], when: followsPrimary },
   { name: 'current-copy-adoption', for: 'steps', in: ['migrate.sh'], when: hasReplicaGuard },
-  { name: 'earlier-database-agents', for: 'updates', in: ['migrate.sh'], when: hasReplicaGuard },
   { name: 'replication-rollback', for: 'rollback', in: ['rollback.sh'], when: followsPrimary },
   { name: 'mounts', for: 'checks', in: scriptsThatRunChecks, when: hasMounts },
   { name: 'disk-guard', for: 'steps', in: ['migrate.sh'], when: hasMounts },
@@ -416,12 +415,6 @@ const parts: readonly ScriptPart[] = [
     for: 'steps',
     in: ['migrate.sh'],
     when: createAgentUsagePredicate(/^ocf:(?:kp2pcm:track|heartbeat:ethmonitor)/),
-  },
-  {
-    name: 'earlier-check-agent',
-    for: 'updates',
-    in: ['migrate.sh'],
-    when: (plan) => hasUserScripts(plan) && createAgentUsagePredicate(/^ocf:kp2pcm:track-script$/)(plan),
   },
   {
     name: 'adopt-states',

@@ -4,7 +4,7 @@
 node_name_agent_states() { # AGENT RESOURCE
   state_folder=${HA_RSCTMP:-/run/resource-agents}
   case $1 in
-    # With this name, a start of `track` deletes the file, and its stop still sees that the attribute is in use.
+    # With this name, the stop of either check agent sees that the attribute is in use.
     track-script) state_file=$state_folder/track-$2.state.script.state ;;
     promote-secondaries) state_file=$state_folder/kp2pcm-$1-$2.state ;;
     pgsqlms | redis) state_file=$state_folder/$2.server ;;

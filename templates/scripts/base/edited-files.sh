@@ -1,6 +1,6 @@
 # This part tells whether somebody has edited a file that migrate.sh has installed.
 
-# A node records the checksum of each file. Earlier releases did not, but their stored migrate.sh has the text.
+# A node records the checksum of each file. If that record is missing, the stored migrate.sh has the text.
 is_file_edited() { # NODE FILE
   [[ -n $(on_node "$1" node_name_edited_file "$2" "${newest[directory]:-$WORK_DIR}") ]]
 }

@@ -1,6 +1,6 @@
 # The scripts record the progress of a migration in these state files. Every node has a copy in WORK_DIR.
 state_files=(serial plan scripts scripts-before backup places left-out added-nodes made-cluster making-cluster pushed
-  before.xml new.xml base.xml planned.xml cutover-begun holding-still removing-plan undo-untold node-names all-places
+  before.xml new.xml planned.xml cutover-begun holding-still removing-plan undo-untold node-names all-places
   quorum-device rollback-begun risks)
 
 # Renames a file or a directory. Without sync, a power loss within the next 30 s could leave empty files.
@@ -56,14 +56,14 @@ node_extract_state_files() { # DIRECTORY NAME...
 }
 
 # This array locates the newest copy of the migration's state files. It holds the node, the directory and the plan ID.
-declare -A newest=([node]='' [directory]='' [plan]='' [legacy]=no)
+declare -A newest=([node]='' [directory]='' [plan]='' [plain]=no)
 
 find_newest_state_files() {
   query_nodes "${reachable_nodes[*]}" node_list_state_directories "$WORK_DIR"
   read -r 'newest[node]' _ 'newest[directory]' 'newest[plan]' < <(awk -v here="$this_node" '
-    $2 != "legacy" && ($2 > newest || $2 == newest && $1 == here) { newest = $2; found = $0 }
+    $2 != "plain" && ($2 > newest || $2 == newest && $1 == here) { newest = $2; found = $0 }
     END { print found }' <<<"$node_output")
-  if grep -qx '[^ ]* legacy' <<<"$node_output"; then newest[legacy]=yes; fi
+  if grep -qx '[^ ]* plain' <<<"$node_output"; then newest[plain]=yes; fi
 }
 
 # Prints an error if this script and the cluster have different plan IDs. Call find_newest_state_files first.
@@ -86,7 +86,7 @@ fetch_newest_state_files() {
 node_list_state_directories() { # DIRECTORY
   local directory
   if [[ -e $1/serial ]]; then echo "$(grep . "$1/serial" || echo 0) $1 $(cat "$1/plan" 2>/dev/null)"; fi
-  for directory in $(node_list_plan_directories "$1"); do node_describe_legacy_state "$directory"; done
+  for directory in $(node_list_plan_directories "$1"); do node_describe_plain_state "$directory"; done
 }
 
 node_list_plan_directories() { # WORK-DIRECTORY

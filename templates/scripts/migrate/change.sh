@@ -8,11 +8,15 @@ leaving_nodes='' earlier_plan='' taken_over='' left_units=''
 enter_update_mode_if_already_migrated() {
   local own=$WORK_DIR
   find_newest_state_files
+  refuse_unsupported_cluster
   if [[ -z ${newest[directory]} || -z $this_node ]]; then return 0; fi
   if [[ $dry_run == yes ]]; then set_work_dir "$scratch/state"; fi
   fetch_newest_state_files
   collect_node_facts
-  if [[ -e $WORK_DIR/base.xml || -e $WORK_DIR/pushed && ! -s $WORK_DIR/pushed ]]; then recreate_pre_migration_cib_file; fi
+  # The plain scripts leave `pushed` empty. They do not save the CIB, because they always create the cluster.
+  if [[ -e $WORK_DIR/pushed && ! -s $WORK_DIR/pushed ]] && is_cluster_created_by_migration; then
+    write_state_file before.xml '<configuration><crm_config/><nodes/><resources/><constraints/></configuration>'
+  fi
   find_cib_ids_of_earlier_plans
   if ! has_earlier_plan || is_cutover_under_way; then
     set_work_dir "$own"
@@ -98,9 +102,11 @@ node_hide_arguments_of_commands() { # PATTERN-OF-THE-LINES
   sed -E "/$1/s/(['\"](command|script|notify[a-z_]*)=[^ '\"]*) .*/\\1 .../; /$1/s/_user=-.*/_user=.../"
 }
 
+# The CIB tells the profile if no migrate.sh is stored, as after a plain script or one from a pipe.
 read_installed_agent_profile() {
+  local cib=$WORK_DIR/new.xml
   sed -n 's/^AGENTS=\([a-z]*\).*/\1/p; /^cluster() {$/q' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null | grep . ||
-    print_whether_agents_are_fast_or_standard "$WORK_DIR/new.xml"
+    if grep -qs 'provider="kp2pcm"' "$cib" && ! grep -q '"ethmonitor_' "$cib"; then echo fast; else echo standard; fi
 }
 
 warn_if_agents_option_changed() {
@@ -236,7 +242,6 @@ update_cluster_to_new_plan() {
   remove_vips_from_wrong_nodes_or_nics
   apply_cib_patch next
   run_hook after_update
-  remove_ready_attributes
   remove_cutover_constraints
   for node in $leaving_nodes; do
     run pcs cluster node remove "$node"
@@ -247,7 +252,7 @@ update_cluster_to_new_plan() {
   copy_state_files_to_nodes
 }
 
-# An earlier rollback.sh may have left the state of a resource that only this update brings back.
+# An archived rollback.sh may have left the state of a resource that only this update brings back.
 remove_states_of_new_resources() {
   local id new_ids=()
   for id in "${planned_ids[@]}"; do
@@ -273,16 +278,6 @@ apply_cib_patch() { # TARGET-CIB-FILE-WITHOUT-EXTENSION
     fi
   done
   die "Pacemaker has refused the change. See above."
-}
-
-# The clones NAME-ready of kp2pcm 0.7.0 and 0.8.0 leave their attributes behind when they are deleted.
-remove_ready_attributes() {
-  local key node name
-  for key in "${!pacemaker[@]}"; do
-    if [[ $key != 'attribute '*' kp_ready_'* ]]; then continue; fi
-    read -r _ node name <<<"$key"
-    if [[ " ${parameter_of[*]} " != *" $name "* ]]; then run attrd_updater --node "$node" --name "$name" --delete; fi
-  done
 }
 
 reenable_units_removed_from_plan() {

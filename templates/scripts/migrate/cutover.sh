@@ -83,8 +83,8 @@ hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
   run_hook when_managed
 }
 
-# While Keepalived runs, Pacemaker has started nothing, so any state file of the plan is from an earlier migration. The
-# rollback.sh of 0.9.1 and earlier leaves these files, and so does an interrupted rollback.
+# While Keepalived runs, Pacemaker has started nothing, so any state file of the plan is from an earlier migration. An
+# archived rollback.sh may leave these files, and so does an interrupted rollback.
 forget_earlier_migration() {
   local id ids stopped_ids=()
   for id in "${planned_ids[@]}"; do # A database does run, and its probe has just recorded its role.
@@ -213,8 +213,6 @@ finish_cutover() {
 # Masks Keepalived's systemd unit, because reinstalling the package would enable and start it. A unit whose file is in
 # /etc cannot be masked, and only stays disabled.
 mask_keepalived() {
-  local undo_script=$WORK_DIR/scripts-before/migrate.sh
-  if [[ -e $undo_script ]] && is_script_too_old_to_unmask_keepalived "$undo_script"; then return 0; fi
   run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 

@@ -271,8 +271,7 @@ def main(live, first, following, *plans):
     released = [one for one in before.iter("primitive") if one.get("id") in others
                 or one.get("id") + "_last_0" in found and planned.keys() & held(one)
                 or one.get("id") not in left and (one.get("class") == "systemd" or one.get("type") == "notify")]
-    # A plan of an earlier release may name a unit with its suffix.
-    units = {re.sub(r"\.service$", "", one.get("type")) for one in released if one.get("class") == "systemd"}
+    units = {one.get("type") for one in released if one.get("class") == "systemd"}
     if released:
         warn_of_restarts(configuration)
     print("release", *(one.get("id") for one in released))

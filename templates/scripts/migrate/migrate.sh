@@ -1,8 +1,7 @@
 all_steps='preflight backup prepare cluster configure cutover check'
 advice='Nothing has been changed.'
 scratch= # This temporary directory is removed at exit.
-# The rollback command shown in messages. KP_WORK_DIR tells rollback.sh where the state files and backups are, because a
-# rollback.sh from an older kp2pcm release may have a different default directory.
+# The rollback command shown in messages. KP_WORK_DIR tells rollback.sh where the state files and backups are.
 rollback_command="KP_WORK_DIR=$WORK_DIR bash $WORK_DIR/scripts/rollback.sh"
 
 usage() {
@@ -14,7 +13,6 @@ usage: bash migrate.sh [OPTION]...
   --yes                   do not ask for confirmation; this accepts no risk, and does not give the password
   --install               install the cluster packages in the prepare step
   --password-file FILE    read the password of the user hacluster from FILE instead of asking for it
-  --cutover METHOD        ignored; accepted for compatibility with earlier releases
   --accept-risk CODE      continue despite the risk with this code, such as KP636; repeat it for each risk
   --accept-moves          continue even if Pacemaker will move VIPs to nodes with higher scores after the cutover
   --accept-new-mac        continue even if VIPs leave the interface that Keepalived created (use_vmac, use_ipvlan)
@@ -103,27 +101,15 @@ copy_plan_scripts_to_nodes() {
   fi
   rm -rf "$WORK_DIR/scripts"
   node_rename_durably "$coming" "$WORK_DIR/scripts"
-  let_undo_keep_vips_up "$WORK_DIR/scripts-before/migrate.sh"
   write_state_file plan "$PLAN_ID"
   remove_state_files rollback-begun
   run_hook record_plan
   sort -u <(print_planned_vips) <(print_vips_of_earlier_plans) >"$WORK_DIR/places.new"
   node_rename_durably "$WORK_DIR/places.new" "$WORK_DIR/all-places"
-  # Leave the VIP list that older kp2pcm releases read (the file named `places`) empty. If it listed a newly added VIP,
-  # an old check.sh would advise the user to delete that VIP.
+  # An archived check.sh may read this file, and would advise deleting each VIP in it that its own plan lacks.
   : >"$WORK_DIR/places"
   copy_state_files_to_nodes
   check_nodes_have_rollback_script
-}
-
-# The scripts of 0.4.0 to 0.8.0 have a list of the parameters that they remove without a restart of the VIP. It lacks
-# arp_sender, which is newer. So the copy for the undo gets that word.
-let_undo_keep_vips_up() { # EARLIER-SCRIPT
-  local pattern='^(HARMLESS = "check_link_status", "proto", )("lvs_.*)'
-  if ! grep -qsE "$pattern" "$1"; then return 0; fi
-  cp -p "$1" "$1.new"
-  sed -i -E "s/$pattern/"'\1"arp_sender", \2  # An update has added arp_sender./' "$1.new"
-  node_rename_durably "$1.new" "$1"
 }
 
 prepare_dry_run() {
@@ -158,7 +144,7 @@ print_advice_after_failed_step() { # STEP
 distribute_rollback_script() {
   if [[ $dry_run == yes ]]; then say "+ write rollback.sh and check.sh to $WORK_DIR/scripts on every node" && return 0; fi
   if [[ $changing == yes && -e $WORK_DIR/scripts ]]; then copy_state_files_to_nodes; else copy_plan_scripts_to_nodes; fi
-  if [[ ${newest[legacy]} == yes ]]; then
+  if [[ ${newest[plain]} == yes ]]; then
     on_nodes "${nodes[*]}" node_disable_old_rollback_script "$WORK_DIR" \
       "Do not move this backup. The cluster has another plan. Run $rollback_command"
   fi
@@ -234,10 +220,6 @@ run_check_step() {
       ! cmp -s "$WORK_DIR"/scripts{,-before}/migrate.sh; then
       say "If you have changed keepalived.conf, change it on the nodes too, because a rollback uses their files."
       say "To undo the change: KP_WORK_DIR=$WORK_DIR ${KP_RUN_ON_NODE:-bash} $WORK_DIR/scripts-before/migrate.sh"
-      # Scripts before 0.4.0 cannot remove this parameter in place. The brackets keep this line from matching itself.
-      if grep -q 'arp_sender[=]iputils' "$WORK_DIR/scripts/migrate.sh" && ! grep -q arp_sender "$WORK_DIR/scripts-before/migrate.sh"; then
-        say "That earlier script can restart the IPv4 VIPs, with a short downtime."
-      fi
     fi
   fi
   if [[ -e $WORK_DIR/undo-untold ]]; then remove_state_files undo-untold && copy_state_files_to_nodes; fi

@@ -70,7 +70,7 @@ record_planned_constraint() { # ID KIND "ARGUMENT..."
     *INFINITY) planned["mandatory $1"]=$score ;;
     value) planned["variable score $resource"]=yes ;;
     # A weight is a finite score that a check or a service decides. The other finite scores only delay a move.
-    ?*) if [[ $3 != *' '@(not_defined |kp_ready_)* ]]; then planned["weights $resource"]+=" $1:$score"; fi ;;
+    ?*) if [[ $3 != *' not_defined '* ]]; then planned["weights $resource"]+=" $1:$score"; fi ;;
   esac
 }
 

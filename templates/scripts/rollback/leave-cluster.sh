@@ -212,7 +212,7 @@ finish_rollback_and_print_advice() {
   local node
   write_state_file left-out "$left_out"
   copy_state_files_to_nodes
-  if [[ ${newest[legacy]} == yes ]]; then run on_nodes "${reachable_nodes[*]}" node_disable_old_rollback_script "$WORK_DIR"; fi
+  if [[ ${newest[plain]} == yes ]]; then run on_nodes "${reachable_nodes[*]}" node_disable_old_rollback_script "$WORK_DIR"; fi
   for node in $left_out; do
     if [[ -n $control_node ]]; then
       warn "$node was left out. The cluster keeps running on the other nodes, so that $node gets the configuration" \

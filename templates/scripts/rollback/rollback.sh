@@ -22,6 +22,7 @@ END
 load_and_check_state_files() {
   local message
   find_newest_state_files
+  refuse_unsupported_cluster
   message=$(describe_plan_mismatch rollback.sh)
   if [[ -n $message ]]; then die "$message"; fi
   fetch_newest_state_files

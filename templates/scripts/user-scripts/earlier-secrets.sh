@@ -1,5 +1,6 @@
-# Up to kp2pcm 1.0.0, the CIB, the scripts and the log had the passwords of commands. An update removes them there.
+# In a cluster of kp2pcm 1, the CIB, the scripts and the log have the passwords of commands. An update removes them there.
 add_hook preflight compare_secrets_with_earlier_plan
+add_hook before_update keep_results_of_restarted_checks
 add_hook after_update remove_secrets_of_earlier_plan
 
 # The cluster may have got a newer password than keepalived.conf has. A notify script would then fail unnoticed.
@@ -25,6 +26,23 @@ node_list_unknown_secrets() { # SCRIPT
       if [[ ! $page =~ $pattern ]]; then echo "$place" && break; fi
     done
   done
+}
+
+# Pacemaker restarts a check whose command gets a placeholder for its password. The first run after a start would count
+# at once, and could move the VIPs.
+keep_results_of_restarted_checks() {
+  local id earlier="[@type='track-script'][not(.//@value[contains(.,'KP2PCM_SECRET_')])]"
+  for id in "${planned_ids[@]}"; do
+    if [[ ${parameter_of["$id command"]:-} != *KP2PCM_SECRET_* ]] ||
+      ! cibadmin --query --xpath "//primitive[@id='$id']$earlier" &>/dev/null; then continue; fi
+    log_description_and_run "keep the result of $id during its restart" on_nodes "${nodes[*]}" \
+      node_keep_check_result /run/resource-agents "$id"
+  done
+}
+
+node_keep_check_result() { # STATE-DIRECTORY RESOURCE
+  HA_RSCTMP=$1 node_name_agent_states track-script "$2"
+  if [[ -e $state_file.result ]]; then ln -f "$state_file.result" "$kept_file"; fi
 }
 
 remove_secrets_of_earlier_plan() {

@@ -19,7 +19,6 @@ export const conditionalCalls: Readonly<Record<string, RegExp>> = {
 /** A part that several scripts share names these functions only in code that the listed script never runs. */
 export const unreachedCalls: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   'backup.sh': {
-    'earlier-releases': ['is_cluster_created_by_migration'],
     keepalived: ['node_undo_temporary_network_changes'],
   },
   'rollback.sh': {

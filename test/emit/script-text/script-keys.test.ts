@@ -13,11 +13,8 @@ const allCode = Object.values(scriptParts)
 /** script-wiring.test.ts checks the hooks. The keys of the others are parameters of agents, and addresses. */
 const uncheckedArrays = ['hooks', 'parameter_of', 'dropped_now'];
 
-/**
- * derive_plan_from_commands and collect_node_facts pass the first two keys on. parse_options handles --help itself, and
- * --cutover is ignored.
- */
-const keysWithoutRead = ['planned[avoids]', 'facts[address-of]', 'option[help]', 'option[cutover]'];
+/** derive_plan_from_commands and collect_node_facts pass the first two keys on. parse_options handles --help itself. */
+const keysWithoutRead = ['planned[avoids]', 'facts[address-of]', 'option[help]'];
 
 /** Loops fill these arrays. The pattern finds the kinds of keys in the function that selects or prints them. */
 const sourcesOfKeys: readonly (readonly [array: string, source: string, kinds: RegExp])[] = [

@@ -1,7 +1,8 @@
-import { existsSync, renameSync, rmSync } from 'node:fs';
+import { readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import type { Plan } from '../../../src/plan/plan.ts';
+import { readStoredFile } from '../../earlier-releases/stored/archive.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpInstance } from '../../vrrp-instance.ts';
 import { buildHealthyCrmMonXml } from '../worlds/healthy-status.ts';
@@ -80,20 +81,9 @@ describe('an update of a migrated cluster to a new plan', () => {
     );
   });
 
-  it('lets the stored script of 0.8.0 remove arp_sender without a restart', () => {
-    const world = copyMigratedNodes();
-    const earlier = 'work/scripts/migrate.sh';
-    const text = world.readFile(earlier) ?? '';
-    world.writeFile(earlier, text.replace('"proto", "arp_sender", ', '"proto", '));
-    applyPlanChange(world);
-    expect(world.readFile('work/scripts-before/migrate.sh')).toBe(
-      text.replace(/^HARMLESS = .*/m, '$&  # An update has added arp_sender.'),
-    );
-  });
-
   it('prints an undo command that restores the previous plan, and that run prints an undo command too', () => {
     const world = copyMigratedNodes();
-    const undo = /^To undo the change: KP_WORK_DIR=(\S+) bash \1\/scripts-before\/migrate\.sh$(?!\nThat)/m;
+    const undo = /^To undo the change: KP_WORK_DIR=(\S+) bash \1\/scripts-before\/migrate\.sh$/m;
     const text = world.readFile('scripts/migrate.sh');
     const before = world.readFile('work/scripts/migrate.sh');
     expect(before).not.toBe(text);
@@ -151,23 +141,16 @@ run_preflight_step`,
     },
   );
 
-  /**
-   * Returns simulated nodes that have the state files of an early kp2pcm release, and on which a later migrate.sh was
-   * killed in the cluster step.
-   */
-  function simulateInterruptedUpgrade(release: '0.1.0' | '0.2.0'): ReactingWorld {
+  it('can be run again on a plain cluster of 1.0.0 after it was killed in the cluster step', () => {
     const world = copyMigratedNodes();
-    // Give the state files the layout of the early releases: a directory named after the plan ID, with no serial
-    // number.
+    // The plain scripts have a directory that is named after the plan ID, with only these files.
     const old = join(world.folder, '0123456789ab');
     renameSync(join(world.folder, 'work'), old);
-    for (const name of ['serial', 'plan', 'places']) rmSync(join(old, name));
-    if (release === '0.2.0') renameSync(join(old, 'before.xml'), join(old, 'base.xml'));
-    else {
-      rmSync(join(old, 'scripts'), { recursive: true });
-      world.writeFile('0123456789ab/pushed', '');
-      world.writeFile('0123456789ab/before.xml', world.readFile('cib') ?? '');
-    }
+    for (const name of readdirSync(old))
+      if (!['backup', 'made-cluster', 'cutover-begun', 'new.xml'].includes(name))
+        rmSync(join(old, name), { recursive: true });
+    world.writeFile('0123456789ab/pushed', '');
+    world.writeFile('0123456789ab/rollback.sh', readStoredFile('1.0.0 with --plain', 'out/rollback.sh'));
     // Let lb1 extract state files into the directory where the scripts read them. Only lb2 keeps using `copies`.
     world.editScript(
       'migrate.sh',
@@ -183,23 +166,26 @@ run_preflight_step`,
     killScriptBeforeCommand(world, "'systemctl is-active --quiet pacemaker.service'");
     expect(world.runScript('migrate.sh', ['--yes', '--step', 'cluster']).output).toMatch(/^== cluster$/m);
     world.removeInjectedFault();
-    return world;
-  }
-
-  it('still recognises a cluster of kp2pcm 0.1.0 after it was killed in the cluster step, and has stored rollback.sh', () => {
-    const world = simulateInterruptedUpgrade('0.1.0');
-    const { status, output } = world.runScript('migrate.sh', ['--step', 'preflight']);
+    const { status, output } = applyPlanChange(world);
     expect(output).toMatch(/Pacemaker already holds the VIPs under an earlier plan/);
     expect(status, output).toBe(0);
     expect(world.readFile('work/scripts/rollback.sh')).toBe(world.readFile('scripts/rollback.sh'));
   });
 
-  it('can be run again on a cluster of kp2pcm 0.2.0 after it was killed in the cluster step', () => {
-    const world = simulateInterruptedUpgrade('0.2.0');
-    const { status, output } = applyPlanChange(world);
-    expect(output).toMatch(/Pacemaker already holds the VIPs under an earlier plan/);
-    expect(status, output).toBe(0);
-    expect(existsSync(join(world.folder, 'work/scripts-before/migrate.sh'))).toBe(true);
+  it('is refused on a cluster of 0.9.1, as is its rollback.sh, and both name the stored rollback.sh', () => {
+    const world = copyMigratedNodes();
+    for (const script of ['migrate.sh', 'rollback.sh'])
+      world.writeFile(`work/scripts/${script}`, readStoredFile('0.9.1', `out/${script}`));
+    const readState = () =>
+      ['cib', 'work/serial', 'work/scripts/migrate.sh'].map((name) => world.readFile(name));
+    const before = readState();
+    for (const script of ['migrate.sh', 'rollback.sh']) {
+      const { status, output } = applyPlanChange(world, script);
+      expect(output.replace(/\s+/g, ' ')).toMatch(
+        /1\.0\.0 first, or roll it back .* KP_WORK_DIR=(\S+) bash \1\/scripts\/rollback\.sh/,
+      );
+      expect([status, readState()]).toEqual([1, before]);
+    }
   });
 });
 

@@ -33,18 +33,18 @@ const sortFirstTwoCommands = ([first = '', second = '', ...more]: readonly strin
 ];
 
 describe('the scripts, on two simulated nodes,', () => {
-  it('run no compatibility code for earlier releases in a first migration and its rollback', () => {
+  it('run no code for the state of plain scripts in a first migration and its rollback', () => {
     const world = new ReactingWorld(getSamplePlan('pair'));
     worlds.push(world);
-    const functions = getScriptPart('earlier-releases').match(/^\w+(?=\(\) \{)/gm) ?? [];
+    const functions = getScriptPart('plain-state').match(/^\w+(?=\(\) \{)/gm) ?? [];
     expect(functions).toContain('node_disable_old_rollback_script');
     for (const script of ['migrate.sh', 'rollback.sh']) {
       const starts = new RegExp(`^(${functions.join('|')})\\(\\) \\{`, 'gm');
-      world.editScript(script, starts, '$& echo $1 >>"$STUB_WORLD/legacy-calls";');
+      world.editScript(script, starts, '$& echo $1 >>"$STUB_WORLD/plain-calls";');
       const { status, output } = world.runScript(script, ['--yes']);
       expect(status, output).toBe(0);
     }
-    expect(world.readFile('legacy-calls')).toBeUndefined();
+    expect(world.readFile('plain-calls')).toBeUndefined();
   });
 
   it('hand the addresses over to Pacemaker and back to Keepalived with the expected commands, and no VIP is ever down', () => {
