@@ -1,5 +1,5 @@
 # While the cluster mounts a shared disk, these drop-ins keep systemd from starting a unit that would do harm.
-# The rollback.sh of an earlier release can leave them. So they let the unit start during a rollback, and after it.
+# An archived rollback.sh may leave them. So they let the unit start during a rollback, and after it.
 add_hook before_handover remove_disk_guards # An aborted cutover may have to enable Keepalived again.
 add_hook when_managed guard_disks_from_keepalived keep_units_from_starting_without_disks
 

@@ -2,13 +2,12 @@
 # A unit is spelt as in the plan, without the suffix .service.
 
 list_systemd_units_run_by_cluster() { # NODE
-  local id unit around
+  local id around
   for id in "${planned_ids[@]}"; do
     if [[ ${plan["agent $id"]:-} != systemd:* ]]; then continue; fi
     around=${plan["group $id"]:-$id-clone}
     if [[ -n ${plan["avoids $around $1"]:-} ]]; then continue; fi
-    unit=${plan["agent $id"]#systemd:}
-    echo "${unit%.service}" # A stored plan of an earlier release may have the suffix.
+    echo "${plan["agent $id"]#systemd:}"
   done
 }
 

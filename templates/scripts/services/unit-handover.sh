@@ -92,12 +92,10 @@ node_print_restart_drop_in() { # UNIT
     }'
 }
 
-# Removes the drop-ins of kp2pcm 0.7.0 to 0.9.0, except those that this plan installs.
+# An earlier plan may have installed this drop-in.
 remove_earlier_drop_ins() { # NODE UNIT
-  local file
-  for file in "/etc/systemd/system/$2.service.d/"{kp2pcm-start,zzzz-kp2pcm,50-pacemaker}.conf; do
-    if [[ $(declare -f install_plan_files) != *"$file"* ]]; then run on_node "$1" node_remove_drop_in "$file"; fi
-  done
+  local file=/etc/systemd/system/$2.service.d/kp2pcm-start.conf
+  if [[ $(declare -f install_plan_files) != *"$file"* ]]; then run on_node "$1" node_remove_drop_in "$file"; fi
 }
 
 # systemctl disable removes aliases such as bind9 for named. With a link in /etc, the unit would still count as enabled.

@@ -16,7 +16,7 @@ it.each([
   ['rollback.sh', true, 'reachable_nodes=(lb2)\nrun_hook at_end'],
   ['migrate.sh', false, 'left_units=haproxy\nreenable_units_removed_from_plan'],
 ] as const)(
-  '%s removes the drop-ins of Pacemaker and of each release from a unit that the cluster no longer manages',
+  '%s removes the drop-ins of Pacemaker and of kp2pcm from a unit that the cluster no longer manages',
   (script, manageServices, call) => {
     world = new StubWorld(planNodes(pair, { agents: 'standard', manageServices }).plan);
     // The stubs redirect /run/systemd/system, and then the path of each drop-in that a script removes.
@@ -26,14 +26,12 @@ it.each([
     const lasting = join(world.folder, 'files/lb2/etc/systemd/system/haproxy.service.d');
     mkdirSync(lasting, { recursive: true });
     files.push(
-      ...['51-kp2pcm', '50-pacemaker', 'zzzz-kp2pcm', 'kp2pcm-start'].map((name) =>
-        join(lasting, `${name}.conf`),
-      ),
+      ...['51-kp2pcm', 'kp2pcm-start'].map((name) => join(lasting, `${name}.conf`)),
       join(lasting, '../kp2pcm-wait@haproxy.service'),
     );
     for (const file of files) writeFileSync(file, '');
     world.callScriptFunctions(script, call);
-    expect(files.map((file) => existsSync(file))).toEqual([false, true, false, false, false, false, false]);
+    expect(files.map((file) => existsSync(file))).toEqual([false, true, false, false, false]);
     expect(world.listCalls('systemctl')).toContainEqual({
       node: 'lb2',
       program: 'systemctl',

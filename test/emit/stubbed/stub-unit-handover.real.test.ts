@@ -58,7 +58,7 @@ it('preflight refuses a unit that never fails as the service of a check', () => 
   );
 });
 
-it('rollback.sh enables the unit of a notify script without starting it, also from the records of an earlier release', () => {
+it('rollback.sh enables the unit of a notify script without starting it', () => {
   const lines = 'notify_master "systemctl start app"\nnotify_backup "systemctl stop app"';
   world.remove();
   world = new StubWorld(planNodes(renderVrrpPair({ lines }), { manageServices: true }).plan);
