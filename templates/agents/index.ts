@@ -6,17 +6,11 @@ interface Agent {
   /** The file in this directory that has the code. By default, it has the name of the agent. */
   readonly file?: string;
   /** An alias has no code of its own. It sources this other agent, which must be installed too. */
-  readonly aliasOf?: 'vip' | 'track';
+  readonly aliasOf?: 'track';
 }
 
 const agentTable = {
   vip: { description: 'agent for VIPs that move without downtime or have options that IPaddr2 lacks' },
-  // `address` and `addresses` are old names of `vip`. Clusters created by earlier releases still use them.
-  address: {
-    aliasOf: 'vip',
-    description: 'variant of the vip agent, for VIPs that IPaddr2 would add differently from Keepalived',
-  },
-  addresses: { aliasOf: 'vip', description: 'variant of the vip agent, for many VIPs in one resource' },
   exportfs: {
     description: 'wrapper that keeps an error of ocf:heartbeat:exportfs on one node, and checks the server',
   },

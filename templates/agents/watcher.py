@@ -33,9 +33,9 @@ COMPARE_S, COMPARE_AGAIN_S = 60.0, 5.0
 PAUSE_S = 0.2
 HEARTBEAT_S = 20
 RTMGRP_LINK, RTMGRP_IPV4_IFADDR, RTMGRP_IPV6_IFADDR = 0x1, 0x10, 0x100
-# Only clusters made by earlier releases use the names after the first one in these two lists.
-VIP_AGENTS = ("vip", "IPaddr2", "address", "addresses")
-ROUTE_AGENTS = ("ip-route", "route")
+# A cluster of kp2pcm 1 may use the last two names, until the update has changed its resources.
+VIP_AGENTS = ("vip", "address", "addresses")
+ROUTE_AGENTS = ("ip-route",)
 
 Environment = Dict[str, str]
 Cluster = ElementTree.Element
@@ -369,11 +369,10 @@ def restart(folder: str, node: str) -> int:
 def main(arguments: List[str]) -> int:
     if len(arguments) == 2 and arguments[0] == "run" and "KP_NODE" in os.environ:
         return run(arguments[1], os.environ["KP_NODE"])
-    # After an update, the watcher of an earlier release calls `run FOLDER NODE`.
-    if len(arguments) != 3 or arguments[0] not in ("start", "run"):
+    if len(arguments) != 3 or arguments[0] != "start":
         print(__doc__, file=sys.stderr)
         return 2
-    return (start if arguments[0] == "start" else restart)(arguments[1], arguments[2])
+    return start(arguments[1], arguments[2])
 
 
 if __name__ == "__main__":

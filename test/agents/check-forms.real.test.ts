@@ -107,7 +107,7 @@ describe.skipIf(!canRun)('a check gives the same result under Keepalived, both a
     const states = always === undefined ? [`alive ${id} 0`, `dead ${id} 1`] : [`alive ${id} ${always}`];
     expect(results.filter((line) => line.includes(` ${id} `))).toEqual(
       states.flatMap((state) =>
-        ['keepalived', 'track-script', 'track', 'preflight'].map((runner) => `${runner} ${state}`),
+        ['keepalived', 'track-script', 'preflight'].map((runner) => `${runner} ${state}`),
       ),
     );
   });

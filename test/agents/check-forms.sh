@@ -38,7 +38,7 @@ run_form() { # RUNNER alive|dead FORM
 
 run_all() { # alive|dead
   run_keepalived "$1"
-  for runner in track-script track preflight; do
+  for runner in track-script preflight; do
     (
       for form in $(<"$1.forms"); do
         if [[ -e $form/slow ]]; then report "$runner" "$1" "$form" & else report "$runner" "$1" "$form"; fi

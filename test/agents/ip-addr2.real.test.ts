@@ -1,6 +1,9 @@
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { AgentName } from '../../templates/agents/index.ts';
+import type { Plan } from '../../src/plan/plan.ts';
+import { type AgentName, agentText } from '../../templates/agents/index.ts';
+import { readStoredFile } from '../earlier-releases/stored/archive.ts';
 import { hostileTexts } from '../emit/sample-plans.ts';
 import { requireTool } from '../require-tool.ts';
 import {
@@ -321,18 +324,12 @@ describe.skipIf(!canUseNetworkNamespaces)('ocf:kp2pcm:vip with address options',
   });
 });
 
-describe.skipIf(!canUseNetworkNamespaces)('the VIP agent under the names that earlier releases used:', () => {
+describe.skipIf(!canUseNetworkNamespaces)('the agent vip', () => {
   const names: [AgentName, Parameters, held: string[]][] = [
     ['vip', sampleVipParameters, ['198.51.100.10/24']],
     [
       'vip',
       { ip: '198.51.100.1/24 2001:db8:9::1/64', nic: 'eth0', nodad: '1' },
-      ['198.51.100.1/24', '2001:db8:9::1/64'],
-    ],
-    ['address', sampleVipParameters, ['198.51.100.10/24']],
-    [
-      'addresses',
-      { addresses: '198.51.100.1/24 2001:db8:9::1/64%eth1', nic: 'eth0' },
       ['198.51.100.1/24', '2001:db8:9::1/64'],
     ],
   ];
@@ -353,11 +350,28 @@ describe.skipIf(!canUseNetworkNamespaces)('the VIP agent under the names that ea
     },
   );
 
-  it('the agent "addresses" rejects a VIP without a prefix length', async () => {
-    const host = await createTestHost();
-    const parameters = { addresses: '198.51.100.1', nic: 'eth0' };
-    expect(host.runAgent('addresses', 'start', 'vips-1', parameters).status).toBe(notConfigured);
-  });
+  // An update installs the new agent before it changes the resources.
+  it.each([
+    ['list', 'addresses', { addresses: '198.51.100.1/24 2001:db8:9::1/64%eth1', nic: 'eth0' }],
+    ['single', 'address', { ip: '2001:db8:9::1', cidr_netmask: '128', nic: 'eth0', nodad: 'true' }],
+  ] as const)(
+    'monitors and stops the VIPs of a cluster of 1.0.0 with --addresses %s',
+    async (form, alias, parameters) => {
+      const host = await createTestHost();
+      const { files }: Plan = JSON.parse(readStoredFile(`1.0.0 with --addresses ${form}`, 'out/plan.json'));
+      for (const { path, content } of files) writeFileSync(join(host.folder, basename(path)), content);
+      const variables = Object.entries(parameters).map(([name, value]) => `OCF_RESKEY_${name}=${value}`);
+      const environment = ['env', `HA_RSCTMP=${host.folder}`, 'OCF_RESOURCE_INSTANCE=vip-1', ...variables];
+      const run = (action: string) =>
+        host.run([...environment, 'sh', join(host.folder, alias), action]).status;
+      rmSync(join(host.folder, 'watcher.py'));
+      expect(run('start')).toBe(success);
+      const held = listTestVips(host);
+      writeFileSync(join(host.folder, 'vip'), agentText.vip);
+      expect([run('monitor'), listTestVips(host)]).toEqual([success, held]);
+      expect([run('stop'), run('monitor'), listTestVips(host)]).toEqual([success, notRunning, []]);
+    },
+  );
 
   it.skipIf(!requireTool('ocf-tester')).each(names)('%s passes ocf-tester: %j', async (agent, parameters) => {
     const host = await createTestHost();

@@ -104,7 +104,7 @@ describe('the notify scripts', () => {
     ['BACKUP', 'BACKUP', 'BACKUP 100', []],
     ['MASTER', 'MASTER', '', []],
   ])(
-    'are up to date after one monitor if 0.9.1 has left a %s whose last script ran for %s',
+    'are up to date after one monitor if a killed monitor has left a %s whose last script ran for %s',
     (state, announced, queue, expected) => {
       const node = startNode();
       onTestFinished(() => node.close());

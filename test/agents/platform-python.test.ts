@@ -24,14 +24,13 @@ esac`,
     writeShellScript('platform-python', 'exit 0');
     const agent = agentText.vip.replace('/usr/libexec/platform-python', `${folder}/platform-python`);
     writeFileSync(join(folder, 'vip'), agent);
-    writeFileSync(join(folder, 'addresses'), agentText.addresses);
-    const { status, stderr } = spawnSync('/bin/sh', [join(folder, 'addresses'), 'start'], {
+    const { status, stderr } = spawnSync('/bin/sh', [join(folder, 'vip'), 'start'], {
       encoding: 'utf8',
       env: {
         PATH: join(folder, 'bin'),
         HA_RSCTMP: join(folder, 'state'),
         OCF_RESOURCE_INSTANCE: 'vips',
-        OCF_RESKEY_addresses: '192.0.2.10/24',
+        OCF_RESKEY_ip: '192.0.2.10/24',
         OCF_RESKEY_nic: 'lo',
       },
     });

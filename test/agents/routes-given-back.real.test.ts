@@ -1,6 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { AddressForm } from '../../src/plan/address-forms.ts';
-import type { Plan, Primitive } from '../../src/plan/plan.ts';
+import type { AgentProfile, Plan, Primitive } from '../../src/plan/plan.ts';
 import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { withScriptFile } from '../script-loader.ts';
@@ -26,9 +25,9 @@ const configuration = `vrrp_instance VI_1 {
 }
 `;
 
-function planTwoNodeCluster(addresses: AddressForm = 'single'): Plan {
+function planTwoNodeCluster(agents: AgentProfile = 'standard'): Plan {
   const texts = { lb1: configuration, lb2: configuration.replace('150', '100') };
-  return planNodes(texts, { addresses }).plan;
+  return planNodes(texts, { agents }).plan;
 }
 
 const listRouteResources = ({ resources }: Plan, agentName = 'ocf:kp2pcm:retry-Route') =>
@@ -104,7 +103,7 @@ it.skipIf(!canUseNetworkNamespaces || !requireTool('keepalived'))(
   async () => {
     const host = await createTestHost();
     const before = host.listRoutesAndRules();
-    const routes = listRouteResources(planTwoNodeCluster('migrating'), 'ocf:kp2pcm:ip-route');
+    const routes = listRouteResources(planTwoNodeCluster('fast'), 'ocf:kp2pcm:ip-route');
     expect(routes).toHaveLength(3);
     for (const { id, attributes } of routes)
       expect(host.runAgent('ip-route', 'start', id, attributes)).toMatchObject({ status: 0, log: '' });

@@ -12,7 +12,7 @@ import { AgentSandbox, getAgentPath, shellAgents } from './agent-sandbox.ts';
 const parameters: Readonly<Partial<Record<AgentName, readonly string[]>>> = {
   'preempt-delay': ['name=kp_test', 'delay=60', 'addresses=192.0.2.1', 'watch=kp_link lt 1'],
   'promote-secondaries': ['interfaces=kp2pcm-none'],
-  track: ['command=/bin/true', 'name=kp_test', 'user=root'],
+  track: ['interface=lo', 'name=kp_test'],
   'track-script': ['command=/bin/true', 'name=kp_test', 'user=root'],
   'track-file': ['file=/var/lib/kp2pcm-test', 'name=kp_test'],
   'track-process': ['process=init', 'name=kp_test'],

@@ -33,13 +33,9 @@ describe.each(shellAgents)('the agent %s', (name) => {
     );
     const read = [...agentText[name].matchAll(/OCF_RESKEY_(\w+):-/g)].map(([, parameter]) => parameter);
     const resourceParameters = read.filter((parameter) => !parameter?.startsWith('CRM_'));
-    // The agents vip, address and addresses share their code, but not all their parameters. Expect the parameter
-    // `addresses` only in the metadata of the agent `addresses`, and the other parameters only in the other two.
-    const isList = name === 'addresses';
-    const expectedParameters =
-      isList || name === 'address' || name === 'vip'
-        ? resourceParameters.filter((each) => (each === 'addresses') === isList)
-        : resourceParameters;
+    // vip reads `addresses` only under that name. track shares code that reads the other two only for a script.
+    const unused = ['vip addresses', 'track interval', 'track fall'];
+    const expectedParameters = resourceParameters.filter((each) => !unused.includes(`${name} ${each}`));
     expect(described).toEqual(expect.arrayContaining(expectedParameters));
     expect(getActionOutput('help')).toMatch(/^usage: /);
   });

@@ -26,11 +26,6 @@ export class TrackAgentSandbox extends AgentSandbox {
     // Replace these tools with stubs that fail, so that the agent never sees a real cluster on this machine.
     for (const name of ['cibadmin', 'crm_attribute', 'crm_mon', 'crmadmin', 'crm_resource', 'pidof'])
       this.writeExecutable(`bin/${name}`, `#!/bin/sh\nexit ${name === 'pidof' ? 1 : 102}\n`);
-    this.useAgent(agent);
-  }
-
-  /** Runs all further actions with this agent, as Pacemaker does after the agent of a resource has changed. */
-  useAgent(agent: TrackAgent): void {
     this.agent = this.writeExecutable(agent, shortenDelayInSource(agentText[agent], '  sleep 10\n', ''));
   }
 

@@ -14,6 +14,11 @@ function createSandboxForAgent(agent: AgentName): void {
   sandbox = new AgentSandbox(agent, { name: 'kp_test', user: 'root' });
 }
 
+function useAgentOfKind(kind: string): void {
+  sandbox.close();
+  createSandboxForAgent(kind === 'command' ? 'track-script' : 'track');
+}
+
 /** Valid sample parameters of the track agent, for each thing that it can track. */
 const sampleParameters = {
   command: { command: '/bin/true 80', interval: '0.5', timeout: '5', rise: '2' },
@@ -22,14 +27,16 @@ const sampleParameters = {
   process: { process: 'a b', match: 'exact', quorum: '0', quorum_max: '0', fork_delay: '1.5' },
 };
 
-describe('the agent ocf:kp2pcm:track', () => {
-  it.each(Object.values(sampleParameters))('accepts the parameters %j', (parameters) => {
+describe('the agent ocf:kp2pcm:track or track-script', () => {
+  it.each(Object.entries(sampleParameters))('accepts the parameters of a %s', (kind, parameters) => {
+    useAgentOfKind(kind);
     expect(sandbox.runAction('validate-all', parameters)).toEqual({ status: 0, log: '' });
   });
 
   it.each([
-    ['nothing to track', 'command', { command: '' }, notConfigured],
-    ['two things to track', 'command', { file: '/a' }, notConfigured],
+    ['no command', 'command', { command: '' }, notConfigured],
+    ['nothing to track', 'interface', { interface: '' }, notConfigured],
+    ['two things to track', 'interface', { file: '/a' }, notConfigured],
     ['no name', 'command', { name: '' }, notConfigured],
     ['an invalid attribute name', 'interface', { name: 'a b' }, notConfigured],
     ['a command with an unclosed quote', 'command', { command: "/bin/true 'x" }, notConfigured],
@@ -56,19 +63,12 @@ describe('the agent ocf:kp2pcm:track', () => {
     ['a delay that is not a number', 'process', { fork_delay: '1s' }, notConfigured],
   ] as const)('rejects %s, and can still be stopped', (_, kind, invalidParameters, expected) => {
     const parameters = { ...sampleParameters[kind], ...invalidParameters };
-    const agents: AgentName[] =
-      kind === 'command' && !('file' in invalidParameters || 'interval' in invalidParameters)
-        ? ['track', 'track-script']
-        : ['track'];
-    for (const agent of agents) {
-      sandbox.close();
-      createSandboxForAgent(agent);
-      expect(sandbox.runAction('validate-all', parameters), agent).toEqual({
-        status: expected,
-        log: expect.stringMatching(/^ocf-exit-reason:./),
-      });
-      expect(sandbox.runAction('stop', parameters).status).toBe(0);
-    }
+    useAgentOfKind(kind);
+    expect(sandbox.runAction('validate-all', parameters)).toEqual({
+      status: expected,
+      log: expect.stringMatching(/^ocf-exit-reason:./),
+    });
+    expect(sandbox.runAction('stop', parameters).status).toBe(0);
   });
 
   it('is not running before its start', () => {
@@ -77,8 +77,8 @@ describe('the agent ocf:kp2pcm:track', () => {
   });
 
   it('sets a neutral attribute value and stays stopped if its start fails the validation', () => {
-    const impossible = { ...sampleParameters.command, user: 'no-such-user' };
-    expect(sandbox.runAction('start', impossible).status).toBe(notInstalled);
+    const impossible = { ...sampleParameters.process, match: 'fuzzy' };
+    expect(sandbox.runAction('start', impossible).status).toBe(notConfigured);
     expect(sandbox.runAction('start', { ...sampleParameters.file, weight: 'x' }).status).toBe(notConfigured);
     expect(sandbox.getAttributeHistory()).toEqual(['absent', '0']);
     expect(sandbox.runAction('monitor', impossible).status).toBe(notRunning);
@@ -88,7 +88,7 @@ describe('the agent ocf:kp2pcm:track', () => {
   it.each([
     ['track-file', sampleParameters.file],
     ['track-process', sampleParameters.process],
-  ] as const)('also works under its earlier name %s', (agent, parameters) => {
+  ] as const)('also works under the name %s', (agent, parameters) => {
     sandbox.close();
     createSandboxForAgent(agent);
     expect(sandbox.runAction('validate-all', parameters)).toEqual({ status: 0, log: '' });

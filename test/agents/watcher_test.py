@@ -13,9 +13,9 @@ STATUS = """<pacemaker-result><cluster_options maintenance-mode="%s"/>
 <group id="web">
 <resource id="here" resource_agent="ocf:kp2pcm:vip" managed="true"><node name="lb1"/></resource>
 <resource id="way" resource_agent="ocf:kp2pcm:ip-route" managed="true"/>
-<resource id="old-way" resource_agent="ocf::kp2pcm:route" managed="true"/>
+<resource id="other-way" resource_agent="ocf::kp2pcm:ip-route" managed="true"/>
 </group>
-<resource id="there" resource_agent="ocf::kp2pcm:IPaddr2" managed="true"><node name="lb2"/></resource>
+<resource id="there" resource_agent="ocf::kp2pcm:addresses" managed="true"><node name="lb2"/></resource>
 <resource id="unmanaged" resource_agent="ocf:kp2pcm:vip" managed="false"/>
 <resource id="foreign" resource_agent="ocf:heartbeat:IPaddr2" managed="true"/>
 </pacemaker-result>"""
@@ -73,7 +73,7 @@ class Outputs(unittest.TestCase):
         cluster = watcher.parse_managed_cluster(STATUS % "false", "lb1")
         assert cluster is not None
         self.assertEqual(watcher.find_vip_resources(cluster, "lb1"), {"here": True, "there": False})
-        self.assertEqual(watcher.find_routes(cluster, "here"), ["way", "old-way"])
+        self.assertEqual(watcher.find_routes(cluster, "here"), ["way", "other-way"])
         self.assertEqual(watcher.find_routes(cluster, "there"), [])
 
 

@@ -53,7 +53,8 @@ describe.skipIf(!requireTool('python3'))('the watcher', () => {
   it('starts only once if several agents start it at the same time', async () => {
     sandbox.startResource('a', trackParameters);
     await killWatcher();
-    const calls = `for i in 1 2 3 4 5 6 7 8; do /bin/sh ${sandbox.folder}/track watch & done; wait`;
+    const start = `python3 -IS ${sandbox.folder}/watcher.py start ${sandbox.stateFolder} lb1 </dev/null`;
+    const calls = `for i in 1 2 3 4 5 6 7 8; do ${start} & done; wait`;
     const { status } = spawnSync('sh', ['-c', calls], {
       env: { ...process.env, HA_RSCTMP: sandbox.stateFolder },
     });

@@ -9,7 +9,7 @@ if child:
     with open(pid_file, "w") as file:
         print(child, file=file)
     os._exit(0)
-states = [f"{os.path.dirname(pid_file)}/{agent}-{awaited}.state" for agent in ("ip-route", "route", "rule")]
+states = [f"{os.path.dirname(pid_file)}/{agent}-{awaited}.state" for agent in ("ip-route", "rule")]
 ends = time.monotonic() + 20
 while os.getppid() == parent or awaited and not any(map(os.path.exists, states)) and time.monotonic() < ends:
     time.sleep(0.005)

@@ -4,22 +4,38 @@ monitor_ms=${OCF_RESKEY_CRM_meta_interval:-0}
 expiry_file=$expiry_prefix$name
 # Other agents read the result from this file. See read_attribute in ocf:kp2pcm:notify.
 value_file=$value_prefix$name
-# If an update is undone, the agent `track` of the earlier release continues from the result in this file.
-result_for_undo=$earlier_check_file.adopted
 
 usage() {
   print_usage 'Runs a check and stores the result in a node attribute' \
-    "OCF_RESKEY_command='/etc/keepalived/check.sh 80' OCF_RESKEY_name=check $agent validate-all"
+    "$example OCF_RESKEY_name=check $agent validate-all"
   printf '\n%s\n' 'The action adopt runs the check before the resource starts. The next start continues from that result.'
+}
+
+validate_integer_parameter() { # PARAMETER MINIMUM
+  value=
+  eval "value=\${OCF_RESKEY_$1:-$2}"
+  if ! is_whole_number "$value" || [ "$value" -lt "$2" ]; then
+    reject_configuration "$1 must be a whole number of at least $2: $value"
+  fi
+}
+
+validate_duration_parameter() { # PARAMETER
+  value=
+  eval "value=\${OCF_RESKEY_$1:-0}"
+  is_number_of_seconds "$value" || reject_configuration "$1 must be a number of seconds: $value"
+}
+
+is_number_of_seconds() {
+  case $1 in '' | *[!0-9.]* | *.*.* | .) return 1 ;; esac
 }
 
 start_check() { # INTERFACE|''
   # migrate.sh puts the result into kept_file if an update restarts a check only to give it a new parameter.
   adopted_result=$({ cat <"$adopted_file" || cat <"$kept_file"; } 2>/dev/null)
   rm -f "$expiry_file" "$adopted_file" "$kept_file" "$state_file".*
-  signal_option=$(print_option_to_reset_signals)
+  if [ "$kind" = command ]; then signal_option=$(print_option_to_reset_signals); fi
   # Do not reorder the first three fields, because kp2pcm's watcher daemon reads them by position.
-  save_resource_state "$name" "$kind" "${1:--}" "${run_uid:-0}" "${run_gid:-0}" "$signal_option"
+  save_resource_state "$name" "$kind" "${1:--}" "${run_uid:-0}" "${run_gid:-0}" "${signal_option:-}"
   if [ "$kind" = command ] && [ -n "$adopted_result" ]; then
     # Continue from the adopted result. The script does not run here, because the first monitor follows at once, and two
     # runs in the same moment would count twice towards `fall`.
@@ -29,7 +45,7 @@ start_check() { # INTERFACE|''
   fi
 }
 
-# Reads the state file. Fails if the file is missing, belongs to another check, or was written by an earlier release.
+# Reads the state file. Fails if the file is missing, or belongs to another check.
 load_track_state_file() {
   read -r started_name started_kind _ run_uid run_gid signal_option 2>/dev/null <"$state_file" &&
     [ "$started_name $started_kind" = "$name $kind" ]
@@ -49,7 +65,7 @@ adopt_current_result() {
   validate
   mkdir -p "$state_folder"
   rm -f "$expiry_file" "$adopted_file" "$state_file.trusted"
-  signal_option=$(print_option_to_reset_signals)
+  if [ "$kind" = command ]; then signal_option=$(print_option_to_reset_signals); fi
   exec 9>>"$state_file.lock"
   flock -w 10 9
   for attempt in 1 2 3 4 5; do
@@ -78,7 +94,7 @@ delete_attribute_after_delay() {
   sleep 10
   crm_resource --wait --timeout 60s
   if [ "$(cat <"$expiry_file")" != "$$" ]; then return; fi
-  rm -f "$expiry_file" "$kept_file" "$result_for_undo"
+  rm -f "$expiry_file" "$kept_file"
   # Keep the node attribute if another track resource on this node now uses the same attribute name.
   if ! grep -qs "^$name " "$state_folder"/track*.state; then delete_node_attribute; fi
 }
@@ -86,6 +102,6 @@ delete_attribute_after_delay() {
 # Resets the node attribute to a neutral value when the parameters are invalid, so that a broken check moves no VIP.
 give_up_check() { # NEUTRAL-VALUE
   is_valid_attribute_name "$name" || return 0
-  rm -f "$expiry_file" "$adopted_file" "$value_file" "$result_for_undo" "$state_file" "$state_file".*
+  rm -f "$expiry_file" "$adopted_file" "$value_file" "$state_file" "$state_file".*
   set_node_attribute "$1"
 }

@@ -2,10 +2,10 @@
 
 command=${OCF_RESKEY_command:-}
 
-print_metadata_for_track_script() { # required|'' (for the parameter command)
+print_metadata_for_track_script() {
   print_parameter name string required 'Attribute' \
     'Name of the node attribute.'
-  print_parameter command string "$1" 'Track script' \
+  print_parameter command string required 'Track script' \
     'A command and its arguments, each shell-quoted. The text is split into words once and run without a shell.'
   print_parameter timeout string 10 'Timeout of the script in seconds' \
     'How many seconds one run may take; decimals are allowed. A script that takes longer gets SIGTERM, and SIGKILL two seconds
@@ -30,24 +30,6 @@ validate_track_script() {
   require_valid_umask
   look_up_user_and_group_ids "${OCF_RESKEY_user:-}" "${OCF_RESKEY_group:-}" ||
     exit_with_validation_error "$OCF_ERR_INSTALLED" "this node has no such user or group: ${OCF_RESKEY_user:-} ${OCF_RESKEY_group:-}"
-}
-
-validate_integer_parameter() { # PARAMETER MINIMUM
-  value=
-  eval "value=\${OCF_RESKEY_$1:-$2}"
-  if ! is_whole_number "$value" || [ "$value" -lt "$2" ]; then
-    reject_configuration "$1 must be a whole number of at least $2: $value"
-  fi
-}
-
-validate_duration_parameter() { # PARAMETER
-  value=
-  eval "value=\${OCF_RESKEY_$1:-0}"
-  is_number_of_seconds "$value" || reject_configuration "$1 must be a number of seconds: $value"
-}
-
-is_number_of_seconds() {
-  case $1 in '' | *[!0-9.]* | *.*.* | .) return 1 ;; esac
 }
 
 # Runs a track script once, and sets the check's result according to Keepalived's rise and fall counts.

@@ -7,7 +7,6 @@ watcher_folder=$state_folder/kp2pcm
 # Starts kp2pcm's watcher daemon if it is installed. A running daemon is replaced if it has hung for over 20 seconds.
 ensure_watcher_is_running() {
   if [ ! -f "$watcher_program" ]; then return 0; fi
-  remove_legacy_daemon_if_unused
   if read -r watcher_pid seen_at 2>/dev/null <"$watcher_folder/heartbeat" && is_whole_number "$seen_at" &&
     grep -qsF /watcher.py "/proc/$watcher_pid/cmdline"; then
     read -r uptime _ </proc/uptime
