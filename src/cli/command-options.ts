@@ -2,7 +2,6 @@ import { InvalidArgumentError } from 'commander';
 import { type Release, releaseNamed, series } from '../../grammar/source/release.ts';
 import { quorumPolicies } from '../companion/choices.ts';
 import { targets } from '../emit/output-files.ts';
-import { addressForms } from '../plan/address-forms.ts';
 import { isClusterName } from '../plan/cluster-name.ts';
 import { type EventCause, eventCauses } from '../plan/failover-events.ts';
 import { agentProfiles } from '../plan/plan.ts';
@@ -22,8 +21,7 @@ export const severities = ['error', 'warning', 'note'] as const;
 const defaultSeries = '2.2';
 
 /** The options of a command line. An option that was not given is absent. */
-export interface Options
-  extends Omit<TranslateOptions, 'companion' | 'earlierPlan' | 'former' | 'keepalived'> {
+export interface Options extends Omit<TranslateOptions, 'companion' | 'earlierPlan' | 'keepalived'> {
   readonly keepalived?: Release | typeof defaultSeries;
   readonly emit?: (typeof filesByEmitValue)[keyof typeof filesByEmitValue];
   readonly output?: string;
@@ -148,10 +146,6 @@ const cluster: OptionDefinitions = {
   '--lvs <checker>': [
     `the health checker for virtual servers: ${joinChoicesWithOr(lvsKeepers)} (default: keepalived)`,
     lvsKeepers,
-  ],
-  '--addresses <form>': [
-    'the kind of resource for VIPs: single, migrating or list; the last two select the fast profile (default: single, or migrating with --agents fast)',
-    addressForms,
   ],
   '--vmac <mode>': [
     'what to do with virtual MAC addresses (use_vmac): drop removes them, macvlan keeps them (default: drop)',

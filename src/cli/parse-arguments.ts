@@ -1,6 +1,5 @@
 import { Command, CommanderError, Option } from 'commander';
 import { targetNames, targets } from '../emit/output-files.ts';
-import { doVipsShareOneResource } from '../plan/address-forms.ts';
 import { version } from '../version.ts';
 import {
   type CommandName,
@@ -166,8 +165,6 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
     return "'-o' writes all files and '--emit' prints one: use only one of them";
   if (pcs !== undefined && emit !== targets.pcs && targetNames.some((target) => target === emit))
     return `'--pcs' sets the syntax of pcs commands, but ${emit} contains no pcs commands`;
-  if (options.agents === 'standard' && options.addresses && doVipsShareOneResource(options.addresses))
-    return `'--addresses ${options.addresses}' needs the fast profile: leave it out, or use '--agents fast'`;
   if (options.plain && options.agents === 'fast')
     return "'--plain' uses the standard profile, and cannot be used with '--agents fast'";
   if (texts && command !== 'diff' && !check) return "'--texts' can be used only with 'diff' or '--check'";

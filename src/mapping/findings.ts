@@ -213,8 +213,7 @@ export const pacemakerFindings = defineMessageTypes({
     Keepalived adds all VIPs at once. Pacemaker starts the members of a resource group in order,
     and each VIP takes a few tenths of a second (0.5 s on the slow test machines).
     The last of many VIPs is therefore up seconds after the first. The VIPs start in the order of keepalived.conf.
-    In the fast profile, VIPs without options share one resource and start together. They get separate resources
-    with \`--addresses single\`, or if the plan that is already in the output directory has separate resources.`,
+    In the fast profile, VIPs without options share one resource and start together.`,
   unitWithoutProcess: `KP380 warning: Pacemaker may not notice that a service has failed
     On Debian and Ubuntu, the units postgresql, postfix and openvpn only run /bin/true and stay active.
     An instance such as postgresql@15-main does the work. Pacemaker would not notice that this instance has

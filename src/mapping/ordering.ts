@@ -23,7 +23,7 @@ export function createOptionalOrderConstraint(first: string, second: string, ori
  * Otherwise Pacemaker would move the VIPs too early, and would have to move them back if the service failed to start.
  */
 export function orderMoveAfterStartOfClone(
-  { id: group, form, vmacs, addresses }: MovingGroup,
+  { id: group, profile, vmacs, addresses }: MovingGroup,
   clone: string,
   origin: Order['origin'],
   cloneStartsAfterGroup = false,
@@ -43,7 +43,7 @@ export function orderMoveAfterStartOfClone(
   // A resource group may depend on a cloned service, such as haproxy. Its VIPs should move only after haproxy has
   // started on the new node. An order constraint on the group does not delay Pacemaker's live migration (migrate_to and
   // migrate_from). So VIPs that move in that way need a constraint on the first resource of the group.
-  const usesLiveMigration = form === 'migrating';
+  const usesLiveMigration = profile === 'fast';
   // A cloned service may be configured to start after the VIPs. The VIPs then cannot also wait for that service to
   // start, because Pacemaker rejects a cycle of order constraints.
   const waitsForClone = usesLiveMigration && !cloneStartsAfterGroup;

@@ -85,7 +85,7 @@ export interface PageFile {
 }
 
 /** The options of the kp2pcm command that also work on the web page. */
-export type PageOptions = Omit<TranslateOptions, 'companion' | 'former'> & {
+export type PageOptions = Omit<TranslateOptions, 'companion'> & {
   readonly bystander?: readonly string[];
 };
 

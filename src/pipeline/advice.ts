@@ -11,7 +11,6 @@ import type { NodeInput } from '../keepalived/node-input.ts';
 import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-findings.ts';
 import { failbackTaskTitle } from '../mapping/script-services/outcomes/keepalived-in-script.ts';
 import { scriptFindings } from '../mapping/script-services/outcomes/script-findings.ts';
-import { addressFormsOf } from '../plan/address-forms.ts';
 import { type Advice, thirdMachine } from '../plan/advice.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
 import { getResourceLookupTables, profileOf } from '../plan/contents.ts';
@@ -186,7 +185,6 @@ function listOptionsOfPlan(plan: Plan, { options }: TranslateInput): string[] {
   const { companion } = options;
   const { name } = plan.cluster;
   const isFast = profileOf(plan) === 'fast';
-  const [form, ...otherForms] = new Set(isFast ? addressFormsOf(plan).values() : []);
   const holders = new Set(plan.instances.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
   const values = {
     keepalived: options.keepalived ?? (options.ignoreReleaseInFacts && plan.isCollected ? '2.2' : undefined),
@@ -194,7 +192,6 @@ function listOptionsOfPlan(plan: Plan, { options }: TranslateInput): string[] {
     'cluster-name':
       name === (companion?.cluster.name?.value ?? buildDefaultClusterName(plan.nodes)) ? undefined : name,
     agents: isFast ? 'fast' : undefined,
-    addresses: form === 'migrating' || otherForms.length > 0 ? undefined : form,
     quorum: options.quorum,
     'quorum-device': options.quorumDevice,
     fencing: options.fencing,

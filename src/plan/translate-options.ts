@@ -1,7 +1,6 @@
 import type { QuorumPolicy } from '../companion/choices.ts';
 import type { Companion } from '../companion/companion.ts';
 import type { ReadOptions } from '../keepalived/node-input.ts';
-import type { AddressForm } from './address-forms.ts';
 import type { AgentProfile, Plan } from './plan.ts';
 
 /**
@@ -32,7 +31,7 @@ export interface TranslateOptions extends ReadOptions {
   /** If true, Pacemaker starts and monitors services such as haproxy, which Keepalived only checked with a script. */
   readonly manageServices?: boolean;
   /**
-   * If true, the services that check scripts test are managed even if kp2pcm 0.6.0 or earlier wrote `earlierPlan`.
+   * If true, the services that check scripts test are managed even if `earlierPlan` has kept these scripts.
    * Otherwise such a plan keeps its resources.
    */
   readonly upgradeServices?: boolean;
@@ -58,25 +57,10 @@ export interface TranslateOptions extends ReadOptions {
    */
   readonly plain?: boolean;
   /**
-   * How the VIPs of a VRRP instance become Pacemaker resources.
-   * - `single`: each VIP gets its own resource.
-   * - `list`: all VIPs share one resource, which stops on the old node before it starts on the new node.
-   * - `migrating`: all VIPs share one resource, which starts on the new node first, to avoid downtime.
-   * `list` and `migrating` need kp2pcm's own resource agents, so they imply `agents: 'fast'`.
-   * With `agents: 'fast'`, the default is the value used in the previous plan, or else `migrating`.
-   */
-  readonly addresses?: AddressForm;
-  /**
    * The plan from a previous run of kp2pcm, which supplies defaults for the new plan. For example, the cluster keeps
    * its name unless the user gives a new name.
    */
   readonly earlierPlan?: Plan;
-  /**
-   * The layout of the VIP resources in the previous plan, by resource group. A layout is a value of `--addresses`, such
-   * as `single` for one resource per VIP. The new plan keeps each layout, because a change would make Pacemaker
-   * recreate the resources of running VIPs.
-   */
-  readonly former?: ReadonlyMap<string, AddressForm>;
 }
 
 export const vmacKeepings = ['drop', 'macvlan'] as const;

@@ -53,19 +53,18 @@ describe('the advice of the verdict', () => {
     },
   );
 
-  it.each([
-    [[]],
-    [['--agents', 'fast', '--addresses', 'list', '--cluster-name', 'web']],
-    [['--plain', '--keepalived', '2.3']],
-  ])('has a command in the report that keeps the options %j', async (options) => {
-    writePair('pidof nginx');
-    const files = ['a=lb1/', 'lb2/'];
-    await kp2pcm([...options, '-o', 'out', ...files]);
-    await kp2pcm(findAdvisedArguments(readText('out', 'MIGRATION.md')));
-    await kp2pcm([...options, '--quorum-device', 'witness', '-o', 'wanted', ...files]);
-    expect(readPlan('migration')).toEqual(readPlan('wanted'));
-    expect(await kp2pcm(['--check', '-o', 'out'])).toMatchObject({ exitCode: 0 });
-  });
+  it.each([[[]], [['--agents', 'fast', '--cluster-name', 'web']], [['--plain', '--keepalived', '2.3']]])(
+    'has a command in the report that keeps the options %j',
+    async (options) => {
+      writePair('pidof nginx');
+      const files = ['a=lb1/', 'lb2/'];
+      await kp2pcm([...options, '-o', 'out', ...files]);
+      await kp2pcm(findAdvisedArguments(readText('out', 'MIGRATION.md')));
+      await kp2pcm([...options, '--quorum-device', 'witness', '-o', 'wanted', ...files]);
+      expect(readPlan('migration')).toEqual(readPlan('wanted'));
+      expect(await kp2pcm(['--check', '-o', 'out'])).toMatchObject({ exitCode: 0 });
+    },
+  );
 
   it('keeps the quorum device and --no-companion in the command of the report', async () => {
     writePair(classic);

@@ -82,18 +82,6 @@ describe('the default that --help shows is the value that applies without the op
 
   const readPlan = async (...words: string[]) => JSON.parse((await kp2pcm(['--emit=plan', ...words])).stdout);
 
-  test('--addresses, whose default depends on the profile', async () => {
-    write(files);
-    expect(await readDefaultFromHelp('translate', '--addresses')).toBe(
-      'single, or migrating with --agents fast',
-    );
-    const readResources = async (...options: string[]) => (await readPlan(...options, ...pair)).resources;
-    expect(await readResources()).toEqual(await readResources('--addresses=single'));
-    const fast = await readResources('--agents=fast');
-    expect(fast).toEqual(await readResources('--agents=fast', '--addresses=migrating'));
-    expect(fast).not.toEqual(await readResources('--agents=fast', '--addresses=single'));
-  });
-
   test('--quorum and --cluster-name, whose defaults depend on the nodes', async () => {
     write(files);
     expect(await readDefaultFromHelp('translate', '--quorum')).toBe(

@@ -33,7 +33,7 @@ describe('an output directory', () => {
     ['companion', ['--companion', 'other.yaml']],
     ['keepalived', ['--keepalived', '2.3']],
     ['cluster-name', ['--cluster-name', 'web']],
-    ['agents', ['--agents', 'fast', '--addresses', 'list']],
+    ['agents', ['--agents', 'fast']],
     ['plain', ['--plain']],
     ['pcs', ['--pcs', '0.12']],
   ])('keeps its options until --unset %s', async (unset, options) => {

@@ -157,31 +157,12 @@ describe('an output directory that is written again', () => {
     return script.match(/(?<=pcs resource create )(?:ip|vips?)-\S+/g);
   };
 
-  test('keeps its kind of VIP resources when the number of VIPs changes, unless --addresses is given', async () => {
+  test('keeps its profile when the number of VIPs changes', async () => {
     expect(
       await translateAndListVipResources('new', buildConfigurationWithVips(1), '--agents', 'fast'),
     ).toEqual(['ip-VI_1']);
     expect(await translateAndListVipResources('new', buildConfigurationWithVips(9))).toEqual(['ip-VI_1']);
-    expect(
-      await translateAndListVipResources('few', buildConfigurationWithVips(2), '--addresses', 'single'),
-    ).toHaveLength(2);
+    expect(await translateAndListVipResources('few', buildConfigurationWithVips(2))).toHaveLength(2);
     expect(await translateAndListVipResources('few', buildConfigurationWithVips(9))).toHaveLength(9);
-    expect(
-      await translateAndListVipResources('many', buildConfigurationWithVips(9), '--addresses', 'list'),
-    ).toEqual(['vips-VI_1']);
-    expect(await translateAndListVipResources('many', buildConfigurationWithVips(1))).toEqual(['vips-VI_1']);
-    expect(
-      await translateAndListVipResources('many', buildConfigurationWithVips(1), '--addresses', 'migrating'),
-    ).toEqual(['ip-VI_1']);
-  });
-
-  test('keeps the agent Route for a group that has routes but no VIP', async () => {
-    const route = 'virtual_routes {\n198.51.100.0/24 via 192.0.2.254 dev eth0\n}';
-    const text = buildSampleKeepalivedConf(150).replace(/virtual_ipaddress \{[^}]*\}/, route);
-    await translateAndListVipResources('routes', text, '--addresses', 'single');
-    await translateAndListVipResources('routes', text);
-    expect(readFileSync(path('routes', 'migrate.sh'), 'utf8')).toMatch(
-      /resource create \S+ ocf:kp2pcm:retry-Route/,
-    );
   });
 });

@@ -26,7 +26,7 @@ function planTwoNodeCluster(
     priorities = [150, 100],
     more = '',
   }: PairSettings = {},
-  options: TranslateOptions = { addresses: 'single' },
+  options: TranslateOptions = {},
 ): Plan {
   const buildNodeConfig = (first: number, second: number) =>
     renderVrrpInstance({ name: names[0], id: 51, priority: first, lines: more, addresses: web }) +
@@ -118,8 +118,8 @@ describe('kp2pcm diff predicts the effect on the VIPs:', () => {
     expect(describeVipChanges(planTwoNodeCluster(), planTwoNodeCluster(after))).toEqual(lines);
   });
 
-  test('switching to --addresses list causes no downtime, and a change in a list affects only the changed VIP', () => {
-    const list = { addresses: 'list' } as const;
+  test('switching to the fast profile causes no downtime, and a change in a list affects only the changed VIP', () => {
+    const list = { agents: 'fast' } as const;
     expect(describeVipChanges(planTwoNodeCluster(), planTwoNodeCluster({}, list))).toEqual([
       formatUnchangedVipsMessage(),
     ]);
@@ -131,16 +131,6 @@ describe('kp2pcm diff predicts the effect on the VIPs:', () => {
     ).toEqual([
       '192.0.2.51 on lb2 becomes eth0/25, with a short downtime',
       formatUnchangedVipsMessage('192.0.2.50 192.0.2.60'),
-    ]);
-  });
-
-  test('adding a VIP to a second interface also restarts it on the first, because its agent changes', () => {
-    const options = { agents: 'fast', addresses: 'single' } as const;
-    const twice = planTwoNodeCluster({ web: ['192.0.2.50/24', '192.0.2.50/24 dev eth1'] }, options);
-    expect(describeVipChanges(planTwoNodeCluster({}, options), twice)).toEqual([
-      '192.0.2.50%eth0 restarts on lb1, with a short downtime: vip-192.0.2.50 changes its agent',
-      '192.0.2.50%eth1 is added on lb1',
-      formatUnchangedVipsMessage('192.0.2.60 192.0.2.51'),
     ]);
   });
 

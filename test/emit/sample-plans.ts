@@ -40,9 +40,9 @@ const trackFile: PlanFile = {
 };
 
 const addressFile: PlanFile = {
-  path: getAgentInstallPath('address'),
+  path: getAgentInstallPath('vip'),
   mode: '755',
-  content: agentText.address,
+  content: agentText.vip,
   why: 'agent for addresses that IPaddr2 would not add as Keepalived does',
 };
 
@@ -103,7 +103,7 @@ function buildVipResources({
       id: `${name}_ip${index + 1}`,
       // Use kp2pcm's agent for a VIP that may exist on several interfaces, because pcs rejects two IPaddr2 resources
       // with the same IP address.
-      agent: only === undefined ? 'ocf:heartbeat:IPaddr2' : 'ocf:kp2pcm:address',
+      agent: only === undefined ? 'ocf:heartbeat:IPaddr2' : 'ocf:kp2pcm:vip',
       attributes: { ip, cidr_netmask: `${prefix}`, nic: only ?? nic, ...extra },
       operations: [{ name: 'monitor', options: { interval: '10s', timeout: '20s' } }],
       meta: { 'migration-threshold': '3', 'failure-timeout': '60s' },
@@ -149,6 +149,7 @@ function buildSamplePlan({
 }: Sample): Plan {
   return finalizeMigrationPlan({
     sources: nodes.flatMap(({ file }) => file ?? []),
+    agents: 'fast',
     nodes,
     cluster: {
       name: clusterName,

@@ -167,8 +167,8 @@ describe('live migration (allow-migrate) in the fast profile', () => {
     expect(listLiveMigratingIds(plan)).toEqual([]);
   });
 
-  it.each(['single', 'list'] as const)('is disabled with --addresses %s', (addresses) => {
-    const { plan } = planFastProfile(renderVrrpPair({ lines: routes }), { addresses });
+  it('is disabled in the standard profile', () => {
+    const { plan } = planFastProfile(renderVrrpPair({ lines: routes }), { agents: 'standard' });
     expect(plan.resources.find(({ id }) => id === 'route-10.1.0.0-16')).toMatchObject({
       agent: 'ocf:kp2pcm:retry-Route',
     });

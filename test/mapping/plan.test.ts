@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { AddressForm } from '../../src/plan/address-forms.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { listDiagnosticCodes, planNodes, translateNodes, translateSingleFile } from '../memory-tree.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
@@ -16,8 +15,8 @@ function getFirstGroupMeta(plan: Plan): Readonly<Record<string, string>> {
 }
 
 describe('VIPs', () => {
-  it('become one IPaddr2 resource each, with prefix length and interface, with --addresses single', () => {
-    const plan = planTwoNodes({ addresses: ['10.0.0.5/24', '10.0.0.6'] }, { addresses: 'single' });
+  it('become one IPaddr2 resource each, with prefix length and interface, in the standard profile', () => {
+    const plan = planTwoNodes({ addresses: ['10.0.0.5/24', '10.0.0.6'] }, { agents: 'standard' });
     expect(getPrimitiveById(plan, 'vip-10.0.0.5')).toMatchObject({
       agent: 'ocf:heartbeat:IPaddr2',
       attributes: { ip: '10.0.0.5', cidr_netmask: '24', nic: 'eth0' },
@@ -33,18 +32,11 @@ describe('VIPs', () => {
     });
   });
 
-  it.each<[AddressForm, string, Primitive['attributes']]>([
-    ['migrating', 'ip-VI_1', { ip: '192.0.2.1/24', nic: 'eth0' }],
-    ['single', 'vip-192.0.2.1', { ip: '192.0.2.1', cidr_netmask: '24', arp_sender: 'iputils_arping' }],
-    ['list', 'vips-VI_1', { addresses: '192.0.2.1/24', nic: 'eth0' }],
-  ])(
-    'get a per-node nic parameter and link monitor if interface names differ: --addresses %s',
-    (addresses, id, all) => {
+  it.each<[string, Primitive['attributes']]>([['ip-VI_1', { ip: '192.0.2.1/24', nic: 'eth0' }]])(
+    'get a per-node nic parameter and link monitor if interface names differ: %s',
+    (id, all) => {
       const other = renderVrrpInstance({ priority: 100, interface: 'ens3' });
-      const plan = buildPlan(
-        { lb1: renderVrrpInstance({ priority: 150 }), lb2: other },
-        { agents: 'fast', addresses },
-      );
+      const plan = buildPlan({ lb1: renderVrrpInstance({ priority: 150 }), lb2: other }, { agents: 'fast' });
       expect(getPrimitiveById(plan, id)).toMatchObject({
         attributesOnNodes: [
           { node: 'lb1', attributes: { nic: 'eth0' } },

@@ -67,21 +67,12 @@ describe('the standard profile', () => {
 
 describe('the choice of the profile', () => {
   const fastPlan = planNodes(renderVrrpPair(), { agents: 'fast' }).plan;
-  const { agents: _, ...planOfEarlierRelease } = fastPlan;
 
   it.each<[string, TranslateOptions, string]>([
     ['no option', {}, 'standard'],
-    ['--addresses single', { addresses: 'single' }, 'standard'],
-    ['--addresses list', { addresses: 'list' }, 'fast'],
-    [
-      '--addresses migrating',
-      { addresses: 'migrating', earlierPlan: planWithStandardProfile().plan },
-      'fast',
-    ],
-    ['a plan of an earlier release', { earlierPlan: planOfEarlierRelease }, 'fast'],
+    ['an earlier fast plan', { earlierPlan: fastPlan }, 'fast'],
     ['an earlier standard plan', { earlierPlan: planWithStandardProfile().plan }, 'standard'],
     ['--agents standard and an earlier fast plan', { agents: 'standard', earlierPlan: fastPlan }, 'standard'],
-    ['migrating VIPs recorded by an earlier plan', { former: new Map([['VI_1', 'migrating']]) }, 'fast'],
   ])('with %s is $2', (_name, options, profile) =>
     expect(decideWhichResourceAgentsToUse(options)).toBe(profile),
   );

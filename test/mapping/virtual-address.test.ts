@@ -1,13 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { AddressForm } from '../../src/plan/address-forms.ts';
-import type { Plan } from '../../src/plan/plan.ts';
+import type { AgentProfile, Plan } from '../../src/plan/plan.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 
 describe('the options of a VIP', () => {
   /** Translates an instance with this one VIP, and returns the parameters of the first primitive resource. */
-  const getVipResourceParameters = (address: string, addresses: AddressForm) =>
-    planNodes(renderVrrpPair({ addresses: [address] }), { addresses }).plan.resources.flatMap((resource) =>
+  const getVipResourceParameters = (address: string, agents: AgentProfile) =>
+    planNodes(renderVrrpPair({ addresses: [address] }), { agents }).plan.resources.flatMap((resource) =>
       resource.kind === 'primitive' ? [resource.attributes] : [],
     )[0] ?? {};
 
@@ -19,8 +18,8 @@ describe('the options of a VIP', () => {
     ['2001:db8::5', { cidr_netmask: '128', preferred_lft: '0' }],
     ['2001:db8::5/64', { cidr_netmask: '64' }],
     ['2001:db8::5/128 preferred_lft forever', { cidr_netmask: '128' }],
-  ])('in %j become the resource parameters %j with --addresses single', (address, attributes) => {
-    const actualAttributes = getVipResourceParameters(address, 'single');
+  ])('in %j become the resource parameters %j in the standard profile', (address, attributes) => {
+    const actualAttributes = getVipResourceParameters(address, 'standard');
     expect(actualAttributes).toMatchObject(attributes);
     expect('preferred_lft' in actualAttributes).toBe('preferred_lft' in attributes);
   });
@@ -36,8 +35,8 @@ describe('the options of a VIP', () => {
       '2001:db8::5/128 preferred_lft forever',
       { ip: '2001:db8::5', cidr_netmask: '128', nic: 'eth0', nodad: 'true', preferred_lft: 'forever' },
     ],
-  ])('in %j become the resource parameters %j with --addresses migrating', (address, all) => {
-    expect(getVipResourceParameters(address, 'migrating')).toEqual(all);
+  ])('in %j become the resource parameters %j in the fast profile', (address, all) => {
+    expect(getVipResourceParameters(address, 'fast')).toEqual(all);
   });
 
   it.each(['10.0.0.5/24 label other', '10.0.0.5/24 label twelve-chars'])(
@@ -81,56 +80,40 @@ describe('a VIP', () => {
       ]),
     );
 
-  it.each<[AddressForm, shared: string[], agents: string[], fate: string]>([
-    ['migrating', ['ip-VI_10', 'ip-VI_20'], Array.from({ length: 7 }, () => 'kp2pcm:vip'), 'exact'],
-    [
-      'single',
-      ['vip-10.0.0.8', 'vip-fd00-1'],
-      [
-        ...['kp2pcm:address', 'kp2pcm:address', 'heartbeat:IPaddr2', 'kp2pcm:address'],
-        ...['kp2pcm:address', 'kp2pcm:address', 'kp2pcm:address'],
-      ],
-      'equivalent',
-    ],
-  ])(
-    'on several interfaces gets one resource per interface with --addresses %s',
-    (form, shared, expectedAgents, fate) => {
-      const v10 = buildInstanceBlock(
-        10,
-        'eth0',
-        '10.0.0.9/24',
-        '10.0.0.9/24 dev eth1',
-        '10.0.0.9/24 dev eth1',
-        '10.0.0.8/24',
-        '10.0.0.7/32 dev lo',
-      );
-      const v20 = buildInstanceBlock(20, 'eth2', 'fe80::1/64', 'fd00::1/64');
-      const v30 = buildInstanceBlock(30, 'eth3', 'fe80:0:0::1/64');
-      const { plan, diagnostics } = translateNodes(
-        { lb1: v10 + v20 + v30 + buildInstanceBlock(40, 'eth1', '10.0.0.9/24') },
-        { agents: 'fast', addresses: form },
-      );
-      expect(summarizePlannedVips(plan)).toEqual([
-        ['VI_10', 'vip-10.0.0.9', 'eth0', true],
-        ['VI_10', 'vip-10.0.0.9-eth1', 'eth1', true],
-        ['VI_10', shared[0], 'eth0', false],
-        ['VI_10', 'vip-10.0.0.7', 'lo', true],
-        ['VI_20', 'vip-fe80-1', 'eth2', true],
-        ['VI_20', shared[1], 'eth2', false],
-        ['VI_30', 'vip-fe80-0-0-1-eth3', 'eth3', true],
-      ]);
-      const agents = plan?.resources.flatMap((resource) =>
-        resource.kind === 'primitive' && /^v?ip-/.test(resource.id)
-          ? [resource.agent.replace('ocf:', '')]
-          : [],
-      );
-      expect(agents).toEqual(expectedAgents);
-      const fates = plan?.fates.filter(({ path }) => /ipaddress\/(10|f)/.test(path)).map(({ fate }) => fate);
-      expect(fates).toEqual([...[fate, fate, fate, 'exact', fate], ...[fate, fate, fate, 'approximate']]);
-      expect(diagnostics.filter(({ code }) => code === 'KP312')).toEqual([]);
-      expect(diagnostics.filter(({ code }) => code === 'KP302')).toHaveLength(1);
-    },
-  );
+  it('on several interfaces gets one resource per interface', () => {
+    const v10 = buildInstanceBlock(
+      10,
+      'eth0',
+      '10.0.0.9/24',
+      '10.0.0.9/24 dev eth1',
+      '10.0.0.9/24 dev eth1',
+      '10.0.0.8/24',
+      '10.0.0.7/32 dev lo',
+    );
+    const v20 = buildInstanceBlock(20, 'eth2', 'fe80::1/64', 'fd00::1/64');
+    const v30 = buildInstanceBlock(30, 'eth3', 'fe80:0:0::1/64');
+    const { plan, diagnostics } = translateNodes(
+      { lb1: v10 + v20 + v30 + buildInstanceBlock(40, 'eth1', '10.0.0.9/24') },
+      { agents: 'fast' },
+    );
+    expect(summarizePlannedVips(plan)).toEqual([
+      ['VI_10', 'vip-10.0.0.9', 'eth0', true],
+      ['VI_10', 'vip-10.0.0.9-eth1', 'eth1', true],
+      ['VI_10', 'ip-VI_10', 'eth0', false],
+      ['VI_10', 'vip-10.0.0.7', 'lo', true],
+      ['VI_20', 'vip-fe80-1', 'eth2', true],
+      ['VI_20', 'ip-VI_20', 'eth2', false],
+      ['VI_30', 'vip-fe80-0-0-1-eth3', 'eth3', true],
+    ]);
+    const agents = plan?.resources.flatMap((resource) =>
+      resource.kind === 'primitive' && /^v?ip-/.test(resource.id) ? [resource.agent.replace('ocf:', '')] : [],
+    );
+    expect(agents).toEqual(Array(7).fill('kp2pcm:vip'));
+    const fates = plan?.fates.filter(({ path }) => /ipaddress\/(10|f)/.test(path)).map(({ fate }) => fate);
+    expect(fates).toEqual([...Array(8).fill('exact'), 'approximate']);
+    expect(diagnostics.filter(({ code }) => code === 'KP312')).toEqual([]);
+    expect(diagnostics.filter(({ code }) => code === 'KP302')).toHaveLength(1);
+  });
 
   it('that two instances of one sync group share is equivalent and gets no warning', () => {
     const twice =
@@ -157,54 +140,51 @@ describe('a VIP', () => {
   });
 
   it.each([
-    ['drop', 'migrating', 'vip', 'manual', undefined],
-    ['macvlan', 'migrating', 'vip', 'exact', 'vrrp.20'],
-    ['drop', 'single', 'address', 'manual', undefined],
-    ['macvlan', 'single', 'address', 'equivalent', 'vrrp.20'],
+    ['drop', 'manual', undefined],
+    ['macvlan', 'exact', 'vrrp.20'],
   ] as const)(
-    'that a use_vmac instance also has gets a second resource only with macvlan: --vmac %s, --addresses %s',
-    (vmac, form, agent, fate, second) => {
+    'that a use_vmac instance also has gets a second resource only with macvlan: --vmac %s',
+    (vmac, fate, second) => {
       const v20 = buildInstanceBlock(20, 'eth2', '10.0.0.9/24').replace('{', '{\nuse_vmac');
       const text = buildInstanceBlock(10, 'eth0', '10.0.0.9/24') + v20;
-      const { plan } = translateNodes({ lb1: text }, { agents: 'fast', vmac, addresses: form });
+      const { plan } = translateNodes({ lb1: text }, { agents: 'fast', vmac });
       expect(summarizePlannedVips(plan)?.[0]).toEqual(['VI_10', 'vip-10.0.0.9', 'eth0', true]);
       expect(summarizePlannedVips(plan)?.[1]?.[2]).toBe(second);
       expect(plan?.fates.find(({ line, path }) => line > 8 && path.includes('10.0.0.9'))?.fate).toBe(fate);
       const steps = plan?.manualSteps.map(({ instruction }) => instruction).join('\n');
-      const step = `pcs resource create vip-10.0.0.9-eth2 ocf:kp2pcm:${agent} ip=10.0.0.9 cidr_netmask=24 nic=eth2`;
+      const step =
+        'pcs resource create vip-10.0.0.9-eth2 ocf:kp2pcm:vip ip=10.0.0.9 cidr_netmask=24 nic=eth2';
       expect(steps?.includes(step)).toBe(vmac === 'drop');
-      expect(plan?.files.map(({ path }) => path)).toContain(`/usr/lib/ocf/resource.d/kp2pcm/${agent}`);
+      expect(plan?.files.map(({ path }) => path)).toContain('/usr/lib/ocf/resource.d/kp2pcm/vip');
     },
   );
 
-  it('with --addresses single uses ocf:kp2pcm:address only for IPv6 or for options that IPaddr2 cannot set', () => {
-    const entries: Record<string, [agent: 'IPaddr2' | 'address', fate: string, own?: object]> = {
-      '10.0.0.1/24 home -nodad mngtmpaddr preferred_lft 60': ['IPaddr2', 'exact'],
-      '10.0.0.2/24 scope global noprefixroute': ['IPaddr2', 'exact'],
-      '10.0.0.3/24 scope 253': ['address', 'equivalent', { scope: 'link' }],
-      '10.0.0.4 peer 10.0.1.4': ['address', 'equivalent', { peer: '10.0.1.4', cidr_netmask: '32' }],
-      '10.0.0.5/24 autojoin': ['IPaddr2', 'approximate'],
-      '224.0.0.5/32 autojoin': ['address', 'equivalent', { autojoin: 'true' }],
-      '10.0.0.6/24 scope link label "a b"': ['address', 'approximate', { iflabel: undefined }],
-      'fd00::1/64 -nodad': ['address', 'equivalent', { nodad: undefined }],
-      'fd00::2/64 scope link preferred_lft 60': [
-        'address',
-        'equivalent',
-        { nodad: 'true', scope: undefined },
-      ],
-      'fd00::3/64 home': ['address', 'equivalent', { home: 'true', nodad: 'true' }],
-      'fd00::4/64 mngtmpaddr -nodad': ['address', 'equivalent', { mngtmpaddr: 'true', nodad: undefined }],
-      'fd00::5/63 mngtmpaddr': ['address', 'approximate', { mngtmpaddr: undefined, nodad: 'true' }],
-      'fe80::9/64': ['address', 'equivalent', { nodad: 'true' }],
-      'fd00::6 peer FD00:0::7': ['address', 'equivalent', { peer: 'fd00::7', preferred_lft: '0' }],
-      'ff05::8/64 autojoin': ['address', 'equivalent', { autojoin: 'true', nodad: 'true' }],
-    };
+  it('uses ocf:kp2pcm:vip in the standard profile only for options that IPaddr2 cannot set', () => {
+    const entries: Record<string, [agent: 'IPaddr2' | 'retry-IPaddr2' | 'vip', fate: string, own?: object]> =
+      {
+        '10.0.0.1/24 home -nodad mngtmpaddr preferred_lft 60': ['IPaddr2', 'exact'],
+        '10.0.0.2/24 scope global noprefixroute': ['IPaddr2', 'exact'],
+        '10.0.0.3/24 scope 253': ['vip', 'equivalent', { scope: 'link' }],
+        '10.0.0.4 peer 10.0.1.4': ['vip', 'equivalent', { peer: '10.0.1.4', cidr_netmask: '32' }],
+        '10.0.0.5/24 autojoin': ['IPaddr2', 'approximate'],
+        '224.0.0.5/32 autojoin': ['vip', 'equivalent', { autojoin: 'true' }],
+        '10.0.0.6/24 scope link label "a b"': ['vip', 'approximate', { iflabel: undefined }],
+        'fd00::1/64 -nodad': ['retry-IPaddr2', 'exact', { nodad: undefined }],
+        'fd00::2/64 scope link preferred_lft 60': [
+          'retry-IPaddr2',
+          'exact',
+          { nodad: 'true', scope: undefined },
+        ],
+        'fd00::3/64 home': ['vip', 'equivalent', { home: 'true', nodad: 'true' }],
+        'fd00::4/64 mngtmpaddr -nodad': ['vip', 'equivalent', { mngtmpaddr: 'true', nodad: undefined }],
+        'fd00::5/63 mngtmpaddr': ['retry-IPaddr2', 'approximate', { mngtmpaddr: undefined, nodad: 'true' }],
+        'fe80::9/64': ['retry-IPaddr2', 'exact', { nodad: 'true' }],
+        'fd00::6 peer FD00:0::7': ['vip', 'equivalent', { peer: 'fd00::7', preferred_lft: '0' }],
+        'ff05::8/64 autojoin': ['vip', 'equivalent', { autojoin: 'true', nodad: 'true' }],
+      };
     const list = Object.keys(entries).join('\n');
     const text = renderVrrpInstance({ lines: `virtual_ipaddress_excluded {\n${list}\n}` });
-    const { plan, diagnostics } = translateNodes(
-      { n1: text, n2: text.replace('10.0.1.4', '10.0.1.5') },
-      { agents: 'fast', addresses: 'single' },
-    );
+    const { plan, diagnostics } = translateNodes({ n1: text, n2: text.replace('10.0.1.4', '10.0.1.5') });
     for (const [entry, [agent, fate, expectedAttributes = {}]] of Object.entries(entries)) {
       const line = text.split('\n').indexOf(entry) + 1;
       expect([
@@ -223,12 +203,7 @@ describe('a VIP', () => {
       for (const [name, value] of Object.entries(expectedAttributes))
         if (value === undefined) expect(found.attributes).not.toHaveProperty(name);
     }
-    expect(plan?.files.map(({ path }) => path.split('/').at(-1))).toEqual([
-      'vip',
-      'address',
-      'track',
-      'watcher.py',
-    ]);
+    expect(plan?.files.map(({ path }) => path.split('/').at(-1))).toEqual(['vip', 'retry-IPaddr2']);
     const refused = diagnostics.filter(({ code }) => code === 'KP364').map(({ summary }) => summary);
     expect(refused).toEqual([
       'no node holds 10.0.0.5, because the kernel rejects it with autojoin',
@@ -239,7 +214,7 @@ describe('a VIP', () => {
   });
 });
 
-describe.each<AddressForm>(['migrating', 'single'])('the label of a VIP with --addresses %s', (form) => {
+describe.each<AgentProfile>(['fast', 'standard'])('the label of a VIP in the %s profile', (agents) => {
   /**
    * Translates one node for each pair of interface name and virtual_ipaddress entry. Returns the VIP's `iflabel`, the
    * outcomes of the entries, and the warnings about dropped labels.
@@ -249,7 +224,7 @@ describe.each<AddressForm>(['migrating', 'single'])('the label of a VIP with --a
       `lb${index + 1}`,
       renderVrrpInstance({ interface: nic, addresses: [entry] }),
     ]);
-    const { plan, diagnostics } = planNodes(Object.fromEntries(texts), { addresses: form });
+    const { plan, diagnostics } = planNodes(Object.fromEntries(texts), { agents });
     const address = plan.resources.find(({ id }) => id === 'vip-192.0.2.1');
     return {
       plan,

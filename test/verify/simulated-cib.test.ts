@@ -6,7 +6,7 @@ import { renderVrrpPair } from '../vrrp-instance.ts';
 
 it('for crm_simulate, a group of ten VIPs is reduced to two with the same total stickiness', () => {
   const addresses = Array.from({ length: 10 }, (_, index) => `192.0.2.${index + 10}/24`);
-  const { plan } = planNodes(renderVrrpPair({ lines: 'nopreempt', addresses }), { addresses: 'single' });
+  const { plan } = planNodes(renderVrrpPair({ lines: 'nopreempt', addresses }));
   const whole = renderConfigurationXml(plan).join('\n');
   const smaller = limitVipsPerGroupForSimulation(whole, plan);
   const countOccurrences = (text: string, word: string) => text.split(word).length - 1;

@@ -2,24 +2,21 @@
 import { resolve } from 'node:path';
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
-import { profileOf } from '../../plan/contents.ts';
 import type { Plan } from '../../plan/plan.ts';
 import type { TranslateOptions } from '../../plan/translate-options.ts';
 import type { Options } from '../command-options.ts';
 import { statIfExists } from '../input/disk-file-tree.ts';
 import type { Session } from '../session.ts';
 
-/** The translation takes four options from the earlier plan. Returns that plan, and the defaults of those that are unset. */
+/** The translation takes three options from the earlier plan. Returns that plan, and the defaults of those that are unset. */
 export function applyUnsetToEarlierPlan(
   plan: Plan,
-  { unset = [], agents, addresses }: Options,
-): Pick<TranslateOptions, 'earlierPlan' | 'agents' | 'addresses' | 'plain'> {
-  const becomesStandard = agents === 'standard' || (unset.includes('agents') && !addresses);
-  const staysFast = !becomesStandard && unset.includes('addresses') && profileOf(plan) === 'fast';
+  { unset = [], agents }: Options,
+): Pick<TranslateOptions, 'earlierPlan' | 'agents' | 'plain'> {
+  const becomesStandard = agents === 'standard' || unset.includes('agents');
   return {
     earlierPlan: unset.includes('clusterName') ? { ...plan, cluster: { ...plan.cluster, name: '' } } : plan,
     ...(becomesStandard && { agents: 'standard' }),
-    ...(staysFast && { addresses: 'migrating' }),
     ...(unset.includes('plain') && { plain: false }),
   };
 }

@@ -5,6 +5,7 @@ import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import { comparePlans } from '../../diff/compare-plans.ts';
 import { haveDifferentKeepalivedConfigs } from '../../diff/configuration-changes.ts';
 import { isSameKp2pcmBuild } from '../../diff/script-changes.ts';
+import { upgradeStoredArguments } from '../../earlier-releases/stored-arguments.ts';
 import { type BuildIdentity, formatVersionWithChecksum, thisBuild } from '../../emit/build-identity.ts';
 import { isFirstPageOf, planPageName } from '../../emit/scripts/plan-page.ts';
 import { checksumsName } from '../../emit/scripts/scripts.ts';
@@ -44,13 +45,7 @@ export function getCliArgumentsForRegeneration({ words, options, io }: Session):
 
 /** Returns the recorded options that the command line neither sets nor unsets. */
 export function selectKeptOptions(recorded: Options, given: Options): Options {
-  const replaced = [
-    ...Object.keys(given),
-    ...(given.unset ?? []),
-    // --addresses can select the fast profile, so it gives way to the standard one, and the reverse.
-    ...(given.agents === 'standard' || given.unset?.includes('agents') ? ['addresses'] : []),
-    ...(given.addresses && recorded.agents === 'standard' ? ['agents'] : []),
-  ];
+  const replaced = [...Object.keys(given), ...(given.unset ?? [])];
   return Object.fromEntries(Object.entries(recorded).filter(([name]) => !replaced.includes(name)));
 }
 
@@ -181,7 +176,7 @@ function parseRecordedArguments(
   // kp2pcm.sha256 records the command line of an earlier translation, whose input file may be named "survey". That word
   // is also a subcommand, and the argument parser takes it as a file name only if such a file exists. So tell the
   // parser that every file exists.
-  const parsed = parseArguments(words, () => true);
+  const parsed = parseArguments(upgradeStoredArguments(words), () => true);
   if (parsed.kind === 'wrong') return { problem: parsed.problem };
   if (parsed.kind === 'show' || parsed.invocation.command !== 'translate')
     return { problem: 'its arguments are not those of a translation' };

@@ -1,6 +1,5 @@
 import { isReleaseAtLeast } from '../../../grammar/source/release.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
-import { migratingAgent } from '../../plan/address-forms.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone, profileOf } from '../../plan/contents.ts';
 import { estimateDatabaseEvents } from '../../plan/database-events.ts';
 import { parseDurationMs } from '../../plan/detection-time.ts';
@@ -25,6 +24,7 @@ import type { Plan, Primitive } from '../../plan/plan.ts';
 import { findPromotionTime } from '../../plan/promotion-time.ts';
 import { isPartOfLinkWait, rejoinS } from '../../plan/returning-link.ts';
 import { estimateFailoverByChecks } from '../../plan/service-checks.ts';
+import { migratingAgent } from '../../plan/vip-agents.ts';
 import { findWarnings } from '../../plan/warnings.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import { canLostLinkCauseLastingSplitBrain, estimatePossibleEvents } from './gain-and-cost/situation.ts';
@@ -44,7 +44,7 @@ export function formatDowntime(timeMs: number): string {
 
 /**
  * Returns the data for the "Downtime" section of MIGRATION.md. The table that compares Pacemaker with Keepalived is
- * empty for a plan that was written before kp2pcm 0.3.0.
+ * empty for a stored plan without estimates.
  */
 export function buildDowntimeSection(plan: Plan) {
   const { tokenMs, tokenHoldMs, failoverMs, fencing } = plan.cluster;

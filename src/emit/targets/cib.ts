@@ -1,5 +1,3 @@
-import { toCurrentAgentName } from '../../earlier-releases/agent-names.ts';
-import { ableToMigrate } from '../../plan/address-forms.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import type {
   Alert,
@@ -12,6 +10,7 @@ import type {
   Resource,
 } from '../../plan/plan.ts';
 import { listColocationsAndOrders } from '../../plan/replication.ts';
+import { ableToMigrate } from '../../plan/vip-agents.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { quoteXml, toXmlComment } from '../../text/quote-xml.ts';
 import { formatReasonWithConfigLines, type Values } from '../commands/words.ts';
@@ -87,7 +86,7 @@ export function listOperationsWithDefaults({ agent, operations }: Primitive): Op
   const planned = operations.map(({ name, options }) => ({ name, options: { interval: '0s', ...options } }));
   const timeout = agent.startsWith('ocf:kp2pcm:') ? '20s' : advertisedTimeouts[agent];
   if (timeout === undefined) return planned;
-  const canMigrate = agent === 'ocf:pacemaker:attribute' || ableToMigrate.test(toCurrentAgentName(agent));
+  const canMigrate = agent === 'ocf:pacemaker:attribute' || ableToMigrate.test(agent);
   const migrations = canMigrate ? ['migrate_to', 'migrate_from'] : [];
   const defaults = [
     { name: 'monitor', options: { interval: '10s', timeout } },

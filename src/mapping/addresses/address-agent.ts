@@ -1,7 +1,7 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { formatIpAddress, isMulticast, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
-import { migratingAgent } from '../../plan/address-forms.ts';
+import { migratingAgent } from '../../plan/vip-agents.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 
 export const ipAddr2Agent = 'ocf:heartbeat:IPaddr2';
@@ -20,14 +20,11 @@ interface AddressAgent {
 /**
  * Chooses the resource agent for one VIP.
  *
- * @param isOnSeveralInterfaces True if the same IP address may also be on another interface. For example, the
- * link-local address fe80::1 can be on both eth0 and eth1.
  * @param isTaken True if another IPaddr2 resource of the plan has the same IP address.
  */
 export function chooseResourceAgentForVip(
   address: VirtualAddress,
-  isOnSeveralInterfaces: boolean,
-  { profile, form }: Pick<MovingGroup, 'profile' | 'form'>,
+  { profile }: Pick<MovingGroup, 'profile'>,
   isTaken = false,
 ): AddressAgent {
   const isIpv6 = address.address.family === 'ipv6';
@@ -49,24 +46,12 @@ export function chooseResourceAgentForVip(
   // Without it, the agent would give a /128 VIP a preferred lifetime of 0, as Keepalived does.
   const lifetime = isIpv6 && address.preferredLft === 'forever' && { preferred_lft: 'forever' };
   const kp2pcmAgentChoice = { agent: migratingAgent, attributes: { ...attributes, ...lifetime } };
-  if (form === 'migrating') return kp2pcmAgentChoice;
+  if (profile === 'fast') return kp2pcmAgentChoice;
   const unsupportedOptionsReason = `adds it with ${words.join(', ')}, which IPaddr2 does not support.`;
   const takenReason = 'adds it, because pcs refuses a second IPaddr2 resource with the same address.';
-  if (profile === 'standard')
-    return {
-      ...kp2pcmAgentChoice,
-      reason: `${migratingAgent} ${words.length > 0 ? unsupportedOptionsReason : takenReason}`,
-    };
-  // In the remaining cases, choose the same resource agents as kp2pcm 0.2.0, to match the clusters that it built.
-  if (words.length === 0 && !isIpv6 && !isOnSeveralInterfaces) return { agent: ipAddr2Agent, attributes: {} };
-  const fallbackReason = isIpv6
-    ? 'manages it, like all IPv6 VIPs.'
-    : 'manages it, because this agent looks for the VIP only on that interface.';
-  const agent = 'ocf:kp2pcm:address';
   return {
-    agent,
-    attributes,
-    reason: `${agent} ${words.length > 0 ? unsupportedOptionsReason : fallbackReason}`,
+    ...kp2pcmAgentChoice,
+    reason: `${migratingAgent} ${words.length > 0 ? unsupportedOptionsReason : takenReason}`,
   };
 }
 
@@ -74,8 +59,8 @@ export function chooseResourceAgentForVip(
 export function listVipsSuitableForIpAddr2(groups: readonly MovingGroup[]): MovingAddress[] {
   return groups.flatMap((group) =>
     group.addresses.filter(
-      ({ address, byInterface, isListed }) =>
-        !isListed && chooseResourceAgentForVip(address.first, byInterface, group).agent === ipAddr2Agent,
+      ({ address, isListed }) =>
+        !isListed && chooseResourceAgentForVip(address.first, group).agent === ipAddr2Agent,
     ),
   );
 }

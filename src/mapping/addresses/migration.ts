@@ -1,5 +1,5 @@
-import { ableToMigrate, migratingAgent } from '../../plan/address-forms.ts';
 import type { Primitive, Resource } from '../../plan/plan.ts';
+import { ableToMigrate, migratingAgent } from '../../plan/vip-agents.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 
 /**
@@ -12,11 +12,10 @@ export function setAllowMigrateOnGroupMembers(
 ): Resource[] {
   const byId = new Map(resources.map((resource) => [resource.id, resource]));
   const updatedMembers = new Map<Resource, Resource>();
-  // Only resource groups that are translated with the option `--addresses migrating` get allow-migrate.
-  for (const { id, form, following } of groups) {
+  for (const { id, profile, following } of groups) {
     const group = byId.get(id);
     // Skip a resource group that must run with a promoted resource, such as a database primary.
-    if (form !== 'migrating' || following || group?.kind !== 'group') continue;
+    if (profile !== 'fast' || following || group?.kind !== 'group') continue;
     const members = group.members
       .map((member) => byId.get(member))
       .filter((one) => one?.kind === 'primitive');

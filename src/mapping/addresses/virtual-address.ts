@@ -6,9 +6,9 @@ import { getIpv6PreferredLifetime } from '../../keepalived/instances/virtual-add
 import type { VirtualAddress } from '../../keepalived/node-configuration.ts';
 import { findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import { formatIpAddress, isLinkLocal } from '../../keepalived/words/ip-address.ts';
-import { listAgent, migratingAgent } from '../../plan/address-forms.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { Primitive } from '../../plan/plan.ts';
+import { migratingAgent } from '../../plan/vip-agents.ts';
 import {
   type Contribution,
   createPrimitive,
@@ -178,10 +178,9 @@ const maxAddressesPerResource = 1000;
  * failover, because Pacemaker would start separate resources one after the other.
  */
 export function mergeVipsIntoSharedResources(group: MovingGroup, ids: ElementIds): MovingGroup {
-  if (group.form === 'single') return group;
-  const isMigrating = group.form === 'migrating';
+  if (group.profile === 'standard') return group;
   const mergeableVips = group.addresses.filter(
-    (vip) => hasOnlyAddressAndPrefixLength(vip) || (isMigrating && canMergeLabelledVipWithOtherVips(vip)),
+    (vip) => hasOnlyAddressAndPrefixLength(vip) || canMergeLabelledVipWithOtherVips(vip),
   );
   // Group the VIPs, so that each list can become one resource. The VIPs in a list must have the same gratuitous ARP
   // settings. If an interface has different names on different nodes, its VIPs get their own list, because that
@@ -194,15 +193,12 @@ export function mergeVipsIntoSharedResources(group: MovingGroup, ids: ElementIds
   );
   let id = '';
   const listIds = new Map(
-    [...lists.values()]
-      .filter(({ length }) => isMigrating || length > 1 || lists.size === 1)
-      .flatMap((list) =>
-        list.map((vip, index) => {
-          if (index % maxAddressesPerResource === 0)
-            id = ids.reserveId(`${isMigrating ? 'ip' : 'vips'}-${group.id}`);
-          return [vip, id] as const;
-        }),
-      ),
+    [...lists.values()].flatMap((list) =>
+      list.map((vip, index) => {
+        if (index % maxAddressesPerResource === 0) id = ids.reserveId(`ip-${group.id}`);
+        return [vip, id] as const;
+      }),
+    ),
   );
   return {
     ...group,
@@ -231,7 +227,7 @@ function canMergeLabelledVipWithOtherVips(vip: MovingAddress): boolean {
 }
 
 /** True if no node gives the VIP a label or any option besides its prefix length. */
-export function hasOnlyAddressAndPrefixLength(vip: MovingAddress): boolean {
+function hasOnlyAddressAndPrefixLength(vip: MovingAddress): boolean {
   return (
     !doesVipNeedItsOwnResource(vip) &&
     vip.address.entries.every(({ configured }) => configured.label === undefined)
@@ -274,11 +270,11 @@ function createAddressResource(
     id: vip.id,
     agent,
     attributes: { ...attributes, ...arpParameters },
-    // Monitor the VIP only every 30 s if a background process watches it too. That process runs with the option
-    // `--addresses migrating`, and it notices a lost VIP at once.
+    // Monitor the VIP only every 30 s if a background process watches it too. That process runs in the fast
+    // profile, and it notices a lost VIP at once.
     operations:
       // Keep the interval at 10 s if the monitor operation must also repeat gratuitous ARP.
-      group.form === 'migrating' && arpParameters['arp_count_refresh'] === undefined ? '30s' : '10s',
+      group.profile === 'fast' && arpParameters['arp_count_refresh'] === undefined ? '30s' : '10s',
     // If the interface name differs between nodes, nic is set per node with a rule.
     ...(findInterfaceNameSharedByAllNodes(vip) === undefined && { attributesOnNodes: nics }),
     origin,
@@ -305,22 +301,18 @@ function translateVipsToOneResource(
     const label = suffix === undefined ? '' : `:${suffix}`;
     return nics.size > 1 || label !== '' ? `${text}%${findInterfaceNameSharedByAllNodes(vip)}${label}` : text;
   });
-  const isMigrating = group.form === 'migrating';
-  const fidelity = isMigrating ? 'exact' : 'equivalent';
   const hasIpv6 = list.some(({ address }) => address.first.address.family === 'ipv6');
-  const reason = isMigrating
-    ? `The resource ${id} holds this VIP. During a planned move, the new node adds the VIP before the old node removes it.`
-    : `The resource ${id} adds all its VIPs at once. Separate resources would start one after the other.`;
+  const reason = `The resource ${id} holds this VIP. During a planned move, the new node adds the VIP before the old node removes it.`;
   const resource = createAddressResource(group, list[0], {
-    agent: isMigrating ? migratingAgent : listAgent,
+    agent: migratingAgent,
     attributes: {
-      [isMigrating ? 'ip' : 'addresses']: addresses.join(' '),
+      ip: addresses.join(' '),
       ...(nics.size === 1 && nic !== undefined && { nic }),
-      ...(isMigrating && hasIpv6 && { nodad: 'true' }),
+      ...(hasIpv6 && { nodad: 'true' }),
     },
-    origin: describeOriginOfClusterElement(name, fidelity, `VIPs of ${group.source.name}`, from),
+    origin: describeOriginOfClusterElement(name, 'exact', `VIPs of ${group.source.name}`, from),
   });
-  return { resources: [resource], outcomes: explainLinesInReport(from, fidelity, reason) };
+  return { resources: [resource], outcomes: explainLinesInReport(from, 'exact', reason) };
 }
 
 const name = 'virtual-address';
@@ -354,11 +346,7 @@ function translateSingleVip(group: MovingGroup, vip: MovingAddress, isTaken: boo
   const { first, entries } = vip.address;
   const nic = findInterfaceNameSharedByAllNodes(vip);
   const label = translateVipLabel(vip);
-  const {
-    agent,
-    attributes,
-    reason: whyAgent,
-  } = chooseResourceAgentForVip(first, vip.byInterface, group, isTaken);
+  const { agent, attributes, reason: whyAgent } = chooseResourceAgentForVip(first, group, isTaken);
   const losses = listUnsupportedVipFeatures(vip);
   const from = entries.map(({ configured }) => configured.from);
   const chooseFidelity = (all: readonly AddressLoss[]) =>
@@ -458,7 +446,7 @@ function buildVipResourceParameters(
 
 /** Formats the agent and its parameters for a `pcs resource create` command that the administrator types. */
 function formatAgentArguments(address: VirtualAddress, nic: string, group: MovingGroup): string {
-  const { agent, attributes } = chooseResourceAgentForVip(address, true, group);
+  const { agent, attributes } = chooseResourceAgentForVip(address, group);
   const { text } = address.address;
   const all = { ip: text, cidr_netmask: String(address.prefixLength), nic, ...attributes };
   // pcs refuses a second IPaddr2 resource with the same address.
@@ -520,7 +508,7 @@ function reportDuplicateAddresses(group: MovingGroup): Contribution[] {
       const vipText = `${text} on ${otherInterface}`;
       return {
         outcomes: explainLinesInReport(from, 'manual', manualReason, instruction),
-        files: listFilesForAgent(chooseResourceAgentForVip(address.first, true, group).agent),
+        files: listFilesForAgent(chooseResourceAgentForVip(address.first, group).agent),
         diagnostics: [
           reportManualStep(
             vipText,

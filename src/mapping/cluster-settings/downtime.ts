@@ -96,7 +96,7 @@ export function estimateFailoverTimeMs(tokenMs: number, groups: readonly MovingG
  */
 export function estimatePlannedMoveMs(group: MovingGroup, stopsForService = false): number {
   const migrates =
-    group.form === 'migrating' &&
+    group.profile === 'fast' &&
     !group.following &&
     !stopsForService &&
     !group.addresses.some(usesDuplicateAddressDetection);
@@ -109,10 +109,9 @@ export function estimatePlannedMoveMs(group: MovingGroup, stopsForService = fals
  */
 function copyGroupWithOtherResourceAgents(group: MovingGroup, profile: AgentProfile): MovingGroup {
   if (group.profile === profile) return group;
-  if (profile === 'fast')
-    return mergeVipsIntoSharedResources({ ...group, profile, form: 'migrating' }, new ElementIds());
+  if (profile === 'fast') return mergeVipsIntoSharedResources({ ...group, profile }, new ElementIds());
   const addresses = group.addresses.map((vip, index) => ({ ...vip, id: `${index}`, isListed: false }));
-  return { ...group, profile, form: 'single', addresses };
+  return { ...group, profile, addresses };
 }
 
 /** Returns the estimated start and stop times of the group's virtual MAC interfaces and VIP resources. */
@@ -121,7 +120,7 @@ function estimateStartAndStopTimes(group: MovingGroup) {
   const vips = [...groupByKey(group.addresses, ({ id }) => id).values()].map(([vip], index) => {
     if (vip.isListed) return kp2pcmAgent;
     if (usesDuplicateAddressDetection(vip)) return withDuplicateDetection;
-    const { agent } = chooseResourceAgentForVip(vip.address.first, vip.byInterface, group);
+    const { agent } = chooseResourceAgentForVip(vip.address.first, group);
     if (agent !== ipAddr2Agent) return kp2pcmAgent;
     return index === 0 ? ipAddr2 : furtherIpAddr2;
   });

@@ -11,7 +11,6 @@ import {
   voteDelayMs,
 } from '../../plan/failover-time.ts';
 import type { ClusterSettings, Downtime, Property } from '../../plan/plan.ts';
-import { hasOnlyAddressAndPrefixLength } from '../addresses/virtual-address.ts';
 import { describeOriginOfClusterElement, explainLinesInReport, type RuleOutcome } from '../contribution.ts';
 import { getMigrationAdviceForKeyword } from '../default-outcomes/index.ts';
 import { pacemakerFindings } from '../findings.ts';
@@ -270,11 +269,10 @@ function warnOfSlowSequentialVipStart(group: MovingGroup, tokenMs: number): Diag
       `With Keepalived, all of them were up after ${formatSeconds(computeKeepalivedFailoverMs(group))}. ` +
       'Pacemaker starts them one after the other, in the order of keepalived.conf.',
     at: first?.address.first.from.directive.span,
-    help: group.addresses.every(hasOnlyAddressAndPrefixLength)
-      ? 'use --addresses migrating, so that the VIPs share one resource and start together'
-      : 'list the most important VIPs first, or move some to another ' +
-        `vrrp_instance${group.source.syncGroups.length > 0 ? ', outside the sync group' : ''}, ` +
-        'because different groups start in parallel',
+    help:
+      'list the most important VIPs first, or move some to another ' +
+      `vrrp_instance${group.source.syncGroups.length > 0 ? ', outside the sync group' : ''}, ` +
+      'because different groups start in parallel',
   });
 }
 

@@ -15,7 +15,7 @@ export const networkOutcomes: readonly OutcomeEntry[] = [
       'the namespace: on every node, add NetworkNamespacePath=/run/netns/blue in drop-ins for the ' +
       'units corosync, pacemaker and pcsd. Then load the output of `--emit cib`. The agents for VIPs, ' +
       'links and routes find the interfaces there. (3) If the instances have only VIPs, ' +
-      'translate with `--addresses single` and add `network_namespace=blue` to each IPaddr2 resource. ' +
+      'translate with the standard profile, and add `network_namespace=blue` to each IPaddr2 resource. ' +
       'IPaddr2 must support that parameter on all nodes, as it does in resource-agents 4.12. The agent ' +
       'that monitors links does not support namespaces, so leave out its clones and their location rules.',
   },

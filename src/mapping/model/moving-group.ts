@@ -21,11 +21,10 @@ import type {
   VrrpInstance,
 } from '../../keepalived/node-configuration.ts';
 import { isLinkLocal, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
-import type { AddressForm } from '../../plan/address-forms.ts';
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { AgentProfile } from '../../plan/plan.ts';
 import type { TranslateOptions } from '../../plan/translate-options.ts';
-import { decideWhetherVipsShareOneResource, decideWhichResourceAgentsToUse } from '../profile.ts';
+import { decideWhichResourceAgentsToUse } from '../profile.ts';
 
 /** The promotable clone that a group follows. `replicated` is absent if the user creates that clone. */
 export type FollowedClone = FollowingInstance & { readonly replicated?: ReplicatedResource };
@@ -39,7 +38,6 @@ export interface MovingGroup {
   readonly id: string;
   readonly source: FailoverGroup;
   readonly profile: AgentProfile;
-  readonly form: AddressForm;
   readonly addresses: readonly MovingAddress[];
   /** The VIPs that get no resource in this group, because another vrrp_instance has configured the same VIP first. */
   readonly duplicateVips: readonly DuplicateVip[];
@@ -158,11 +156,9 @@ export function mapInstancesToResourceGroups(
     });
     return { id, source, addresses, duplicateVips, nodes, vmacs };
   });
-  const formOf = decideWhetherVipsShareOneResource(options);
   return groups.map((group) => ({
     ...group,
     profile: decideWhichResourceAgentsToUse(options),
-    form: formOf(group.id),
     addresses: group.addresses.map((moving) => ({
       ...moving,
       byInterface: isVipAmbiguousWithoutInterface(

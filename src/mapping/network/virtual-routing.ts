@@ -348,7 +348,7 @@ function createTranslatorForRoutesOrRules<Entry extends Route | RoutingRule>(rou
 /** Lists the routes or policy rules of a group. Equal entries of several nodes or instances form one item. */
 function listDistinctEntries<Entry>(
   { entriesOf, parametersOf, describeEntry }: Routing<Entry>,
-  { source, form }: MovingGroup,
+  { source, profile }: MovingGroup,
 ) {
   const all = new Set(listInstanceConfigsWithNodeNames(source).map(({ node }) => node));
   const entries = source.instances
@@ -359,7 +359,7 @@ function listDistinctEntries<Entry>(
     const nodes = [...new Set(same.map(({ node }) => node))];
     const isEverywhere = nodes.length === all.size;
     // Do not use ocf:heartbeat:Route if the VIPs move by live migration, because that agent cannot migrate live.
-    const plain = isEverywhere && form !== 'migrating' ? describeEntry(same[0].entry).plain : undefined;
+    const plain = isEverywhere && profile !== 'fast' ? describeEntry(same[0].entry).plain : undefined;
     return { same, nodes, isEverywhere, plain };
   });
 }

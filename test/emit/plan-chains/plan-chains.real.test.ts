@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { runsEverything } from '../../all-inputs.ts';
+import { readStoredFile } from '../../earlier-releases/stored/archive.ts';
+import { planNodes } from '../../memory-tree.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
-import { applyAndVerifyPlanSequence } from './played-chain.ts';
+import { applyAndVerifyPlanSequence, listEffectsOfUpdate } from './played-chain.ts';
 import { generateRandomConfigChanges } from './random-chain.ts';
 
 const ready =
@@ -65,3 +67,15 @@ describe.skipIf(!ready)('a simulated cluster that is updated to a series of rand
     expect(await testRandomPlanSequence(3, 1, true)).toBe('');
   });
 });
+
+it.skipIf(!ready).each(['list', 'single'] as const)(
+  'the update of a stored plan with --addresses %s interrupts no VIP',
+  async (form) => {
+    const read = (path: string) => readStoredFile(`1.0.0 with --addresses ${form}`, path);
+    const earlierPlan = JSON.parse(read('out/plan.json'));
+    const { plan } = planNodes({ lb1: read('lb1.conf'), lb2: read('lb2.conf') }, { earlierPlan });
+    expect(await listEffectsOfUpdate(earlierPlan, plan)).toEqual(
+      ['192.0.2.50', '192.0.2.51', '2001:db8:77::50'].map((vip) => `${vip} stays`),
+    );
+  },
+);

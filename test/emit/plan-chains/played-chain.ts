@@ -261,3 +261,24 @@ export async function applyAndVerifyPlanSequence(
   cluster.deleteTemporaryFiles();
   return { at: steps.length, wrong: [], folder: '' };
 }
+
+/** Updates a simulated cluster from one plan to another, and returns what has happened to each of its VIPs. */
+export async function listEffectsOfUpdate(earlier: Plan, plan: Plan): Promise<string[]> {
+  const cluster = new FileCluster(
+    earlier.nodes.map(({ name }) => name),
+    false,
+  );
+  try {
+    const first = await cluster.runConfigureStep(earlier, '. 0', 'end_maintenance_mode');
+    if (first.status !== 0) throw new Error(first.output);
+    const before = cluster.vipLocations;
+    const { status, output } = await cluster.runConfigureStep(plan);
+    if (status !== 0) throw new Error(output);
+    const [after, events] = [cluster.vipLocations, cluster.readLinesAsWords('events')];
+    return [...before.keys()]
+      .map((vip) => `${vip} ${describeActualVipEffect(vip, before, after, events)}`)
+      .sort();
+  } finally {
+    cluster.deleteTemporaryFiles();
+  }
+}

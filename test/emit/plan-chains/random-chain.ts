@@ -1,5 +1,4 @@
 import type { Translation } from '../../../src/pipeline/input-and-result.ts';
-import { addressForms } from '../../../src/plan/address-forms.ts';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
 import { translateNodes } from '../../memory-tree.ts';
 
@@ -40,6 +39,8 @@ export interface Step {
    */
   readonly killBefore?: string;
 }
+
+const drawProfile = (random: Random) => random.pickItem(['fast', 'standard', 'fast'] as const);
 
 /** A pseudo-random number generator that returns the same sequence for the same seed. */
 class Random {
@@ -165,9 +166,8 @@ const edits: Readonly<Record<string, (setup: Setup, random: Random) => void>> = 
   'remove an instance': (setup, random) => {
     if (setup.instances.length > 1) random.takeItem(setup.instances);
   },
-  '--addresses': (setup, random) => {
-    const { addresses: _, ...options } = setup.options;
-    setup.options = random.isOneIn(3) ? options : { ...options, addresses: random.pickItem(addressForms) };
+  '--agents': (setup, random) => {
+    setup.options = { ...setup.options, agents: random.isOneIn(3) ? 'standard' : drawProfile(random) };
   },
   '--manage-services': (setup) => {
     setup.options = { ...setup.options, manageServices: !setup.options.manageServices };
@@ -212,7 +212,7 @@ export function generateRandomConfigChanges(seed: number, length: number): Step[
       { name: 'low', weight: -30, isService: false },
     ],
     hasSyncGroup: false,
-    options: random.isOneIn(2) ? {} : { addresses: random.pickItem(addressForms) },
+    options: random.isOneIn(2) ? {} : { agents: drawProfile(random) },
   };
   for (let count = 1 + random.nextIntegerBelow(3); count > 0; count--)
     first.instances.push(createRandomInstance(first, random));

@@ -53,7 +53,6 @@ it('the report names an unknown keyword once, also if the plan has no warning ab
 it.each<[TranslateOptions, string]>([
   [{}, 'within 10 s and restores it. Keepalived noticed it at once.'],
   [{ agents: 'fast' }, 'within 1 s'],
-  [{ agents: 'fast', addresses: 'list' }, 'within 10 s'],
   [{ keepalived: '1.3' }, 'Keepalived 1 did not notice it.'],
 ])('with %j, the runbook says of a deleted VIP: %s', (options, text) => {
   expect(/deletes a VIP.*/.exec(renderRunbookText(planProxies(options)))?.[0]).toContain(text);

@@ -11,7 +11,7 @@ import { renderReportText, renderRunbookText } from './sample-reports.ts';
 test('the report, migrate.sh and kp2pcm diff state the same failover time', () => {
   const addresses = ['10.0.0.5/24', '10.0.0.6/24', '10.0.0.7/24'];
   const before = planNodes(renderVrrpPair()).plan;
-  const { plan } = planNodes(renderVrrpPair({ addresses }), { addresses: 'single' });
+  const { plan } = planNodes(renderVrrpPair({ addresses }));
   const time = formatSeconds(plan.cluster.failoverMs);
   expect(time).not.toBe(formatSeconds(before.cluster.failoverMs));
   expect(renderReportText(plan)).toContain(` The active node dies | up to 3.6 s | up to ${time} |`);

@@ -42,7 +42,7 @@ describe.skipIf(!ready)('migrate.sh, with an older IPaddr2 that lacks check_link
     }
   }
 
-  it.each([[['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:address'], samplePlans['same address elsewhere'] as Plan]])(
+  it.each([[['ocf:heartbeat:IPaddr2', 'ocf:kp2pcm:vip'], samplePlans['same address elsewhere'] as Plan]])(
     'adds the parameters for newer versions to the IPaddr2 resources only, in a plan with the agents %j',
     (agents, plan) => {
       const before = normaliseCib(machine.buildCibWithPcs(plan).cib).resources as Primitive[];

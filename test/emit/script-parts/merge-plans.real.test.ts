@@ -6,10 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { addParametersForNewerAgents } from '../../../src/emit/commands/release-parameters.ts';
 import { renderCibXml } from '../../../src/emit/targets/cib.ts';
-import type { AddressForm } from '../../../src/plan/address-forms.ts';
-import type { Plan } from '../../../src/plan/plan.ts';
+import type { AgentProfile, Plan } from '../../../src/plan/plan.ts';
 import { parseCompanion } from '../../companion/companion-of.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
+import { readStoredFile } from '../../earlier-releases/stored/archive.ts';
 import { translatedCases } from '../../fixtures.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { requireTool } from '../../require-tool.ts';
@@ -49,15 +49,12 @@ const planTwoNodeCluster = (
   more = '',
   priority = 150,
   name = 'VI_1',
-  form: AddressForm = 'single',
+  agents: AgentProfile = 'standard',
 ): Plan => {
   const before = `vrrp_script web {\nscript "/bin/true"\n${more}\n}\n`;
   const instanceSettings = { before, name, lines: 'track_script {\nweb\n}', addresses };
   const lb1 = renderVrrpInstance({ ...instanceSettings, priority });
-  return planNodes(
-    { lb1, lb2: renderVrrpInstance({ ...instanceSettings, priority: 100 }) },
-    { addresses: form },
-  ).plan;
+  return planNodes({ lb1, lb2: renderVrrpInstance({ ...instanceSettings, priority: 100 }) }, { agents }).plan;
 };
 const [one, two, three] = ['192.0.2.10/24', '192.0.2.11/24', '192.0.2.12/24'] as const;
 
@@ -107,12 +104,6 @@ describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB 
     });
     const fast = planNodes(texts, { agents: 'fast' }).plan;
     const standard = planNodes(texts, { agents: 'standard' }).plan;
-    const withOldNames: Plan = JSON.parse(
-      JSON.stringify(fast)
-        .replaceAll('kp2pcm:vip', 'kp2pcm:IPaddr2')
-        .replaceAll('kp2pcm:ip-route', 'kp2pcm:route'),
-    );
-    expect(runMergePlansScript(withOldNames, fast).said).toMatch(/^release ip-VI_1 route-198.51.100.0-24$/m);
     expect(runMergePlansScript(fast, standard).said).toMatch(/^release ip-VI_1 route-198.51.100.0-24$/m);
     expect(runMergePlansScript(standard, fast).said).toMatch(
       /^release vip-192.0.2.10 route-198.51.100.0-24$/m,
@@ -127,17 +118,6 @@ describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB 
     const { plan } = planNodes(renderVrrpPair(), { companion });
     const earlier: Plan = JSON.parse(JSON.stringify(plan).replaceAll('"ocf:kp2pcm:', '"ocf:heartbeat:'));
     expect(runMergePlansScript(earlier, plan).said).toMatch(/^release data web$/m);
-  });
-
-  it('removes the suffix .service from running units, and neither stops them nor gives them back to systemd', () => {
-    const companion = parseCompanion(`services:
-      app: { follows: VI_1, agent: "systemd:app.service" }
-      web: { clone: true, agent: "systemd:nginx.service" }`);
-    const { plan } = planNodes(renderVrrpPair(), { companion });
-    const earlier: Plan = JSON.parse(JSON.stringify(plan).replace(/"(systemd:\w+)"/g, '"$1.service"'));
-    const { said, cib } = runMergePlansScript(earlier, plan);
-    expect(said).toMatch(/^release app web\nunits$/m);
-    expect(cib.match(/(?<=class="systemd" type=")[^"]+/g)).toEqual(['app', 'nginx']);
   });
 
   it('defers new parameters of a running VIP, so that Pacemaker does not restart it', () => {
@@ -182,7 +162,7 @@ describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB 
           renderVrrpInstance({ id: index + 1, name, priority, addresses: addresses.slice(index, index + 1) }),
         );
       const texts = { lb1: buildNodeConfig(150).join(''), lb2: buildNodeConfig(100).join('') };
-      return planNodes(texts, { addresses: 'single' }).plan;
+      return planNodes(texts).plan;
     };
     const before = planWithNamedInstances(['VI_1', 'VI_2', 'VI_3'], [one, two, three]);
     for (const after of [
@@ -227,8 +207,7 @@ describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB 
       const buildNodeConfig = (priority: number) =>
         renderVrrpInstance({ name: 'VI_1', priority, addresses: [one] }) +
         second.replace('PRIORITY', `${priority}`);
-      return planNodes({ lb1: buildNodeConfig(150), lb2: buildNodeConfig(100) }, { addresses: 'single' })
-        .plan;
+      return planNodes({ lb1: buildNodeConfig(150), lb2: buildNodeConfig(100) }).plan;
     };
     const before = planWithSecondInstance(
       renderVrrpInstance({ id: 2, addresses: [two], lines: 'priority PRIORITY' }),
@@ -245,42 +224,31 @@ describe.skipIf(!requireTool('python3'))('merge-plans.py, which updates the CIB 
     expect(cib).not.toContain('"VI_2"');
   });
 
-  it.each<[AddressForm, AddressForm, string]>([
-    ['single', 'list', 'vip-192.0.2.10 vip-192.0.2.11 vip-192.0.2.12'],
-    ['single', 'migrating', 'vip-192.0.2.10 vip-192.0.2.11 vip-192.0.2.12'],
-    ['list', 'migrating', 'vips-VI_1'],
-    ['migrating', 'single', 'ip-VI_1'],
-  ])(
-    'does not stop the old resources when the VIPs change their resource form from %s to %s',
-    (from, to, released) => {
-      const [before, after] = [from, to].map((form) =>
-        planTwoNodeCluster([one, two, three], '', 150, 'VI_1', form),
-      );
-      expect(before && after && runMergePlansScript(before, after).said).toContain(`\nrelease ${released}\n`);
-    },
-  );
+  it.each([
+    ['list', 'vips-VI_WEB'],
+    ['single', 'vip-192.0.2.50 vip-192.0.2.51 vip-2001-db8-77-50'],
+  ] as const)('does not stop the VIPs of a stored plan with --addresses %s', (form, released) => {
+    const read = (path: string) => readStoredFile(`1.0.0 with --addresses ${form}`, path);
+    const { plan } = planNodes({ lb1: read('lb1.conf'), lb2: read('lb2.conf') }, { agents: 'fast' });
+    const { said, cib } = runMergePlansScript(JSON.parse(read('out/plan.json')), plan);
+    expect(said).toContain(`\nrelease ${released}\n`);
+    expect(normaliseCib(cib)).toEqual(normaliseCib(renderCibXml(plan)));
+  });
 
-  it.each<[AddressForm, string, string]>([
-    ['migrating', 'ip', 'ip'],
-    ['list', 'vips', 'addresses'],
-  ])(
-    'keeps the order of VIPs that share one resource, and renames the resource with its group (form: %s)',
-    (form, id, name) => {
-      const after = planTwoNodeCluster([three, two, one], '', 150, 'VI_WEB', form);
-      const { said: output, cib } = runMergePlansScript(
-        planTwoNodeCluster([one, two, three], '', 150, 'VI_1', form),
-        after,
-      );
-      expect(listGroupMembers(cib)).toEqual([`VI_WEB: ${id}-VI_WEB`]);
-      expect(normaliseCib(cib).resources).toContainEqual(
-        expect.objectContaining({
-          id: `${id}-VI_WEB`,
-          attributes: expect.objectContaining({ [name]: [one, two, three].join(' ') }),
-        }),
-      );
-      expect(output).toContain(`\nrelease ${id}-VI_1\n`);
-    },
-  );
+  it('keeps the order of VIPs that share one resource, and renames the resource with its group', () => {
+    const { said: output, cib } = runMergePlansScript(
+      planTwoNodeCluster([one, two, three], '', 150, 'VI_1', 'fast'),
+      planTwoNodeCluster([three, two, one], '', 150, 'VI_WEB', 'fast'),
+    );
+    expect(listGroupMembers(cib)).toEqual(['VI_WEB: ip-VI_WEB']);
+    expect(normaliseCib(cib).resources).toContainEqual(
+      expect.objectContaining({
+        id: 'ip-VI_WEB',
+        attributes: expect.objectContaining({ ip: [one, two, three].join(' ') }),
+      }),
+    );
+    expect(output).toContain('\nrelease ip-VI_1\n');
+  });
 
   it('keeps changes made by hand, and reports one that the new plan overwrites', () => {
     const applyManualChanges = (cib: string) =>

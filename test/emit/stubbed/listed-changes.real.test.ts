@@ -73,7 +73,7 @@ afterAll(() => {
 describe('the first page and the dry run list each change', () => {
   it('of an update and of its rollback', () => {
     const world = removeAfterTest(migrated.copy());
-    world.replaceScriptsWithNextPlan(translateFixtureToPlan(fixture, { addresses: 'list' }));
+    world.replaceScriptsWithNextPlan(translateFixtureToPlan(fixture, { agents: 'fast' }));
     expectOnlyListedChanges(world, 'migrate.sh');
     expectOnlyListedChanges(world, 'rollback.sh');
   });
@@ -116,7 +116,7 @@ describe('the answer "no" leaves no trace', () => {
   it('of an update that has other agents', () => {
     const world = removeAfterTest(migrated.copy());
     world.writeFile('files/lb2/usr/lib/ocf/resource.d/kp2pcm/track-script', 'an earlier release');
-    world.replaceScriptsWithNextPlan(translateFixtureToPlan(fixture, { addresses: 'list' }));
+    world.replaceScriptsWithNextPlan(translateFixtureToPlan(fixture, { agents: 'fast' }));
     expectNoTraceOfRefusal(world, 'migrate.sh', '--install');
   });
 

@@ -60,7 +60,7 @@ export function buildFaultTests(fixture: string): FaultTestSuite {
   const changed = migrated.copy();
   worlds.push(changed);
   // Install a second plan that puts the same VIPs into different resources. This is the riskiest configuration change.
-  changed.replaceScriptsWithNextPlan(translateFixtureToPlan(fixture, { addresses: 'list' }));
+  changed.replaceScriptsWithNextPlan(translateFixtureToPlan(fixture, { agents: 'fast' }));
   addTestsForScriptRun({ name: 'change', script, options: migrate }, changed);
   addTestsForScriptRun(
     { name: 'rollback', script: 'rollback.sh', options: scriptOptions['rollback.sh'] },

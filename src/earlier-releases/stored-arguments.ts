@@ -1,0 +1,15 @@
+/**
+ * Brings the arguments that kp2pcm.sha256 records to today's form. Up to 1.0.0, they can have `--addresses`. Its values
+ * `list` and `migrating` selected the fast profile.
+ */
+export function upgradeStoredArguments(words: readonly string[]): string[] {
+  const end = words.includes('--') ? words.indexOf('--') : words.length;
+  const options = words.slice(0, end);
+  const hasProfile = options.some((word) => word.startsWith('--agents'));
+  const upgraded = options.flatMap((word) => {
+    const [, form] = /^--addresses=(single|list|migrating)$/.exec(word) ?? [];
+    if (form === undefined) return word;
+    return form === 'single' || hasProfile ? [] : '--agents=fast';
+  });
+  return [...upgraded, ...words.slice(end)];
+}
