@@ -1,7 +1,7 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
-import { maskEstimatedTimes } from '../earlier-releases/warning-lines/estimated-times.ts';
-import { listWordingsOfWarning } from '../earlier-releases/warning-lines/index.ts';
 import type { AcceptedMessage } from './companion.ts';
+import { maskEstimatedTimes } from './earlier-wordings/estimated-times.ts';
+import { laterCodes, listWordingsOfWarning } from './earlier-wordings/index.ts';
 import { companionFindings } from './findings.ts';
 
 const acceptedPrefix = 'accepted: ';
@@ -46,18 +46,13 @@ export function findAcceptedWarnings(
   return entries;
 }
 
-/** Up to 0.6.0, an include that the node lacks got KP010. In 0.9.1, Requires= and PartOf= got KP730. */
-const laterCodes = new Map([
-  ['KP010', 'KP680'],
-  ['KP730', 'KP736'],
-]);
-
 /** These match two neighbouring characters of one name, and of one number. */
 const [insideName, insideNumber] = [/^[\w-]{2}$/, /^\d{2}$/];
 
 /**
  * `about: chk_web` means chk_web and not chk_web2. A part of a name counts only if no warning has it as a whole name. A
  * part of a number never counts, so an entry for VI_1 does not pass to VI_10 when the warning of VI_1 is gone.
+ * A list has only whole names, which count in any order.
  */
 function selectWarningsOfEntry(
   { message, about }: AcceptedMessage,
@@ -66,6 +61,8 @@ function selectWarningsOfEntry(
   const codes = [message.value, laterCodes.get(message.value)];
   const warnings = diagnostics.filter(({ severity, code }) => severity === 'warning' && codes.includes(code));
   if (about === undefined) return warnings;
+  if (typeof about !== 'string')
+    return warnings.filter(({ summary }) => about.every((name) => containsQuote(summary, name, insideName)));
   const select = (forbiddenCut: RegExp): Diagnostic[] =>
     warnings.filter(({ code, summary }) =>
       listWordingsOfWarning(code, summary).some(
@@ -91,7 +88,7 @@ function reportUnusedEntryInAcceptedWarnings({
   message: { value: code, at },
   about,
 }: AcceptedMessage): Diagnostic {
-  const which = about === undefined ? '' : ` about '${about}'`;
+  const which = about === undefined ? '' : ` about '${[about].flat().join("' and '")}'`;
   return report(companionFindings.acceptsNothing, {
     summary: `there is no warning ${code}${which} to accept`,
     at,

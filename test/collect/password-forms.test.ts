@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
-import { listWordingsOfWarning } from '../../src/earlier-releases/warning-lines/index.ts';
+import { listWordingsOfWarning } from '../../src/companion/earlier-wordings/index.ts';
 import {
   maskCommandPasswords,
   maskedSecret,

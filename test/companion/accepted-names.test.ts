@@ -10,6 +10,9 @@ it.each([
   ['LAN_2', ['LAN_20'], []],
   ['web', ['web', 'web2', 'web_ssl', 'old-web'], ['web']],
   ['LAN_', ['LAN_2', 'LAN_20', 'WAN'], ['LAN_2', 'LAN_20']],
+  ['[LAN_2, virtual]', ['LAN_2', 'LAN_20'], ['LAN_2']],
+  ['[LAN_2, WAN]', ['LAN_2', 'WAN'], []],
+  ['[LAN_]', ['LAN_2'], []],
   ['virtual MA', ['LAN', 'WAN'], ['LAN', 'WAN']],
 ])('an entry about "%s" accepts, of the warnings of %j, those of %j', (about, names, expected) => {
   const render = (priority: number): string =>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { findAcceptedWarnings } from '../../src/companion/accepted.ts';
-import { listWordingsOfWarning } from '../../src/earlier-releases/warning-lines/index.ts';
+import { listWordingsOfWarning } from '../../src/companion/earlier-wordings/index.ts';
 import { translate } from '../../src/index.ts';
 import { parseCompanion } from '../companion/companion-of.ts';
 import { checkBlock, trackCheck, translateScriptPair } from '../mapping/script-pair.ts';

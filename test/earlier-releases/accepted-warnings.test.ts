@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { groupByKey } from '../../src/collections/group-by-key.ts';
 import { findAcceptedWarnings } from '../../src/companion/accepted.ts';
-import { convertWarningToEarlierWording } from '../../src/earlier-releases/warning-lines/rewording.ts';
+import { rewordings } from '../../src/companion/earlier-wordings/index.ts';
+import { convertWarningToEarlierWording } from '../../src/companion/earlier-wordings/rewording.ts';
 import { translate } from '../../src/index.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 
@@ -47,6 +48,10 @@ describe('an `accepted` entry that quotes the first line of a warning from an ea
       );
     },
   );
+});
+
+it('the tables of earlier wordings are frozen, because a new entry has only names', () => {
+  expect(rewordings).toHaveLength(105);
 });
 
 describe('convertWarningToEarlierWording', () => {

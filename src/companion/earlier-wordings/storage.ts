@@ -1,9 +1,6 @@
 import type { Rewording } from './rewording.ts';
 
-/**
- * The current and the earlier text of warnings about shared disks and NFS. Add an entry when you change such a warning,
- * so that users who accepted it by its earlier text are not warned again.
- */
+/** The current and the earlier text of warnings about shared disks and NFS. */
 export const storageRewordings: readonly Rewording[] = [
   { code: 'KP501', now: ' may mount ', earlier: ' mounts ' },
   { code: 'KP502', now: ' may mount ', earlier: ' mounts ' },

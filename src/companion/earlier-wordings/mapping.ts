@@ -2,7 +2,7 @@ import type { Rewording } from './rewording.ts';
 
 /**
  * The current and the earlier text of warnings about VIPs, placement, networks, cluster settings, kp2pcm.yaml and the
- * output. Add an entry when you change such a warning, so that it stays accepted where kp2pcm.yaml quotes its earlier text.
+ * output.
  */
 export const mappingRewordings: readonly Rewording[] = [
   { code: 'KP115', now: ' has no VIP', earlier: ' has no address' },

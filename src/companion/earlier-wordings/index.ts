@@ -1,5 +1,6 @@
 // This file recreates the text that a warning had in earlier kp2pcm releases. Users accept a warning by quoting it in
 // kp2pcm.yaml, so kp2pcm looks for the quote in both the current and the old text.
+// The tables are frozen. A new entry gives the names that its warning is about, and so needs no wording.
 import { clusterRewordings } from './cluster.ts';
 import { firstReleaseRewordings } from './first-release.ts';
 import { mappingRewordings } from './mapping.ts';
@@ -9,7 +10,7 @@ import { convertWarningToEarlierWording } from './rewording.ts';
 import { serviceRewordings } from './service.ts';
 import { storageRewordings } from './storage.ts';
 
-const rewordings = [
+export const rewordings = [
   readingRewordings,
   clusterRewordings,
   mappingRewordings,
@@ -28,3 +29,9 @@ export function listWordingsOfWarning(code: string, summary: string): string[] {
     for (const wording of [...wordings]) wordings.add(convertWarningToEarlierWording(wording, rewording));
   return [...wordings, ...splitMergedWarning(code, summary)];
 }
+
+/** Up to 0.6.0, an include that the node lacks got KP010. In 0.9.1, Requires= and PartOf= got KP730. */
+export const laterCodes: ReadonlyMap<string, string> = new Map([
+  ['KP010', 'KP680'],
+  ['KP730', 'KP736'],
+]);
