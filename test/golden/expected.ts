@@ -2,8 +2,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compareText } from '../../grammar/source/diagnostic.ts';
+import { renderHuman } from '../../src/diagnostics/render-human.ts';
 import { thisBuild } from '../../src/emit/build-identity.ts';
-import { type Diagnostic, type Plan, renderHuman } from '../../src/index.ts';
+import type { Diagnostic, Plan } from '../../src/index.ts';
 import { cases, type FixtureCase, runCliOnFixtureFromDirectory } from '../fixtures.ts';
 import { diffMigrateScriptHeaders, extractScriptHeader } from './different-lines.ts';
 import { summariseTranslation } from './short-form.ts';
