@@ -6,10 +6,10 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   collections: [],
   keepalived: ['grammar', 'shell'],
   cluster: ['keepalived', 'grammar'],
-  'earlier-releases': ['grammar'],
-  companion: ['earlier-releases', 'grammar'],
+  companion: ['grammar'],
   // `plan` imports `keepalived`, because its placement model follows the checks of Keepalived's election.
-  plan: ['earlier-releases', 'companion', 'keepalived', 'grammar'],
+  plan: ['companion', 'keepalived', 'grammar'],
+  'earlier-releases': ['plan', 'grammar'],
   // `mapping` imports `templates`, because it copies the source code of resource agents into the plan.
   mapping: ['plan', 'cluster', 'companion', 'keepalived', 'grammar', 'shell', 'templates'],
   // `obstacles` finds what stands in the way of a migration on the nodes, such as another owner of Keepalived.
@@ -18,7 +18,6 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   diagnostics: [
     'obstacles',
     'collect',
-    'earlier-releases',
     'shell',
     'rehearsal',
     'verify',
@@ -32,7 +31,6 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   // scheduler itself. `cli` does that.
   verify: ['shell', 'plan', 'keepalived', 'grammar'],
   emit: [
-    'earlier-releases',
     'plan',
     'mapping',
     'cluster',
@@ -43,7 +41,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'templates',
     'src/version.ts',
   ],
-  diff: ['earlier-releases', 'emit', 'keepalived', 'shell', 'plan', 'diagnostics', 'grammar'],
+  diff: ['emit', 'keepalived', 'shell', 'plan', 'diagnostics', 'grammar'],
   // `survey` finds out which of many hosts form a cluster, and prints a table of those clusters.
   survey: ['pipeline', 'diff', 'emit', 'diagnostics', 'plan', 'cluster', 'keepalived', 'shell', 'grammar'],
   // `rehearsal` derives the nodes, stubs and events of `kp2pcm rehearse`, and judges what was observed. `cli` runs them.
@@ -65,6 +63,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'grammar',
   ],
   'src/index.ts': [
+    'earlier-releases',
     'emit',
     'verify',
     'keepalived',

@@ -97,8 +97,7 @@ export const clusterFindings = defineMessageTypes({
     the other nodes have nopreempt, or the node has priority 255, for which Keepalived ignores weights.
     The translation keeps this behaviour. With weight 0, a node releases the VIPs when the check fails.`,
   serviceMovesNothing: `KP735 warning: the VIPs stay on a node whose service cannot run
-    The weight under needed-by, or that of the service's check, counts as in Keepalived (see KP390).
-    kp2pcm 0.8.0 moved the VIPs whatever the weight, so an update of its cluster removes that failover.`,
+    The weight under needed-by, or that of the service's check, counts as in Keepalived (see KP390).`,
   swappedFiles: `KP220 warning: a node was given the file of another node
     The name of the file, or the router_id in it, belongs to another node of the cluster. If the files are swapped,
     the cluster prefers the wrong node, and each node gets the checks and notify scripts of the other.`,

@@ -3,7 +3,6 @@ import { compareText, defineMessageTypes, type Finding } from '../../grammar/sou
 import { clusterFindings } from '../cluster/findings.ts';
 import { collectFindings } from '../collect/findings.ts';
 import { companionFindings } from '../companion/findings.ts';
-import { retiredFindings } from '../earlier-releases/findings.ts';
 import { keepalivedFindings } from '../keepalived/findings.ts';
 import { mistakeFindings } from '../keepalived/mistakes/findings.ts';
 import { factsFindings } from '../keepalived/node-facts.ts';
@@ -75,11 +74,11 @@ export const commandLineFindings = defineMessageTypes({
     To make a change permanent, use kp2pcm.yaml or an option.`,
   copyKept: `KP457 note: a copy of a replaced file was kept
     The replaced file may contain your changes. Either it differs from the file that kp2pcm wrote,
-    or it was written by kp2pcm 0.1.0, which stored no checksums.`,
+    or its directory has no kp2pcm.sha256.`,
   notRemembered: `KP458 error: the input files of an output directory are not known
     The first line of kp2pcm.sha256 records the input files and options of an output directory.
-    kp2pcm regenerate reads that line, and so does --check if you give no files. The line is missing if kp2pcm
-    0.1.0 wrote the directory, and it names no file if a configuration came through a pipe.
+    kp2pcm regenerate reads that line, and so does --check if you give no files. A stored directory may lack
+    that file, and the line names no file if a configuration came through a pipe.
     Give the files and options on the command line, or write the directory again with -o. With --check,
     run kp2pcm in the same working directory as before, because the recorded paths are relative to it.`,
   bundleDiffers: `KP459 error: the output directory is out of date
@@ -146,10 +145,9 @@ const stages = [
   riskFindings,
   nodeRiskFindings,
   unusedInputFindings,
-  retiredFindings,
 ];
 
-/** Every message that kp2pcm can report, sorted by code. */
+/** Every message that kp2pcm can report, sorted by code. KP336 and KP575 were in use, and must not be used again. */
 export const catalogue: readonly Finding[] = stages
   .flatMap((findings) => Object.values<Finding>(findings))
   .sort((a, b) => compareText(a.code, b.code));

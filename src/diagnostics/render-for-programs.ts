@@ -70,7 +70,7 @@ function escapeGithubCommandProperty(text: string): string {
  * The version of the JSON format for diagnostics. New fields keep the version number, but a changed meaning needs a new
  * one.
  */
-export const diagnosticsFormat = 'kp2pcm.diagnostics/1';
+const diagnosticsFormat = 'kp2pcm.diagnostics/1';
 
 /** Renders all diagnostics as one JSON document, in the given order. No diagnostic is merged or left out. */
 export function renderJson(diagnostics: readonly Diagnostic[]): string {

@@ -1,10 +1,9 @@
 import { groupByKey } from '../collections/group-by-key.ts';
-import type { BuildIdentity } from '../emit/build-identity.ts';
-import { listAgent, migratingAgent } from '../plan/address-forms.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
 import { listVipsDroppedOnNode } from '../plan/dropped-vips.ts';
 import { findPreferredNode, findPreferredNodes } from '../plan/placement-model.ts';
 import type { Plan, PlanAddress, PlanInstance, Primitive } from '../plan/plan.ts';
+import { listAgent, migratingAgent } from '../plan/vip-agents.ts';
 import { unwrapAgent } from '../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
 import { listGroupsWithRestartedPrimary } from './replication-changes.ts';
@@ -75,12 +74,11 @@ export interface VipChange {
  * for each VIP that changes, and a last line that lists the unchanged VIPs. The wording is the same as in the output of
  * migrate.sh.
  */
-export function describeVipChanges(earlier: Plan, after: Plan, build?: BuildIdentity): string[] {
-  return listVipChanges(earlier, after, build).map(({ text }) => escapeToSingleLine(text));
+export function describeVipChanges(earlier: Plan, after: Plan): string[] {
+  return listVipChanges(earlier, after).map(({ text }) => escapeToSingleLine(text));
 }
 
-/** @param build The build whose migrate.sh applies the change. The default is this one. */
-export function listVipChanges(earlier: Plan, after: Plan, build?: BuildIdentity): VipChange[] {
+export function listVipChanges(earlier: Plan, after: Plan): VipChange[] {
   const before = alignGroupNamesForComparison(earlier, after);
   const [oldVips, newVips] = [listVips(before), listVips(after)];
   const oldVipByNewVip = matchNewVipsToOldVips(newVips, oldVips);
@@ -116,7 +114,7 @@ export function listVipChanges(earlier: Plan, after: Plan, build?: BuildIdentity
         ofGroup: { group: member.instance.group, verb: 'restarts' },
       };
     const change =
-      describeVipChange(oldVip, member, node, build) ??
+      describeVipChange(oldVip, member, node) ??
       (oldNodes.length > 0 && newNodes.length === 0
         ? { text: `${vip} begins to answer: the cluster no longer drops packets to it` }
         : undefined);
@@ -218,7 +216,6 @@ function describeVipChange(
   oldVip: VipInPlan,
   newVip: VipInPlan,
   newNode: string | undefined,
-  build?: BuildIdentity,
 ): VipChange | undefined {
   const name = formatVipName(newVip);
   const node = findPreferredNode(oldVip.plan, oldVip.instance);
@@ -250,7 +247,7 @@ function describeVipChange(
   const place = formatInterfaceAndPrefix(newVip, node);
   if (formatInterfaceAndPrefix(oldVip, node) !== place)
     return { text: `${name}${on} becomes ${place}, with a short downtime${groupChangeSuffix}`, ...restart };
-  const why = explainVipRestart(oldVip, newVip, node, build);
+  const why = explainVipRestart(oldVip, newVip, node);
   if (why !== undefined)
     return { text: `${name} restarts${on}, with a short downtime: ${why}${groupChangeSuffix}`, ...restart };
   return groupChange ? { text: `${name} stays${on}, without downtime${groupChangeSuffix}` } : undefined;
@@ -269,7 +266,6 @@ function explainVipRestart(
   oldVip: VipInPlan,
   newVip: VipInPlan,
   node: string | undefined,
-  build?: BuildIdentity,
 ): string | undefined {
   const { resource } = newVip.address;
   // Report no restart if the VIP is handed over to a different Pacemaker resource. The address stays on the network
@@ -290,7 +286,7 @@ function explainVipRestart(
     // changed VIPs.
     if ([listAgent, migratingAgent].includes(newParameters['agent'] ?? '')) continue;
     const changed = Object.keys({ ...oldParameters, ...newParameters }).filter(
-      (name) => oldParameters[name] !== newParameters[name] && !isChangedInPlace(name, newParameters, build),
+      (name) => oldParameters[name] !== newParameters[name] && !isChangedInPlace(name, newParameters),
     );
     if (changed.length > 0) return `${id} changes its ${changed.join(', ')}`;
   }
@@ -298,13 +294,8 @@ function explainVipRestart(
 }
 
 /** True for the parameters of a VIP that migrate.sh changes without a restart (`HARMLESS` in merge-plans.py). */
-function isChangedInPlace(
-  name: string,
-  { agent, ip = '' }: Primitive['attributes'],
-  build?: BuildIdentity,
-): boolean {
-  // The scripts of releases before 0.9.0 do not know this parameter. They run when somebody reverts an upgraded directory.
-  if (name === 'arp_sender') return !/^0\.[0-8]\./.test(build?.version ?? '');
+function isChangedInPlace(name: string, { agent, ip = '' }: Primitive['attributes']): boolean {
+  if (name === 'arp_sender') return true;
   const isIpv6 = agent === 'ocf:heartbeat:IPaddr2' && ip.includes(':');
   return isIpv6 && ['lvs_ipv6_addrlabel', 'arp_count_refresh'].includes(name);
 }

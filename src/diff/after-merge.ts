@@ -42,7 +42,7 @@ export function listStepsAfterMerge(
     ? 'write the directory again with --no-plain, and run the new migrate.sh'
     : 'run the new migrate.sh, for example with kp2pcm run migrate.sh';
   return [
-    ...(isUpgrade ? ['Read the section on your release in docs/guide/upgrading.md of kp2pcm.'] : []),
+    ...(isUpgrade ? ['Read docs/guide/upgrading.md of kp2pcm.'] : []),
     ...(changedScripts.length > 0 ? ['Copy the scripts named above to the nodes.'] : []),
     // migrate.sh also installs programs and settings that are not in the plan.
     changesCluster || isUpgrade
@@ -57,7 +57,7 @@ export function listStepsAfterMerge(
 
 /** A plain migrate.sh cannot change a cluster, and so cannot undo anything. */
 function warnOfUndo(before: PlannedFiles, after: PlannedFiles): string {
-  const changes = before.plan.plain ? [] : listVipChanges(after.plan, before.plan, before.build);
+  const changes = before.plan.plain ? [] : listVipChanges(after.plan, before.plan);
   return changes.some(({ ofGroup }) => ofGroup?.verb === 'restarts')
     ? ' Undoing it with the earlier migrate.sh restarts VIPs, with a short downtime.'
     : '';

@@ -12,12 +12,7 @@ import { listOpenWarnings } from './open-warnings.ts';
 import { describeLoadBalancing } from './real-server-changes.ts';
 import type { ComparedCluster, Comparison } from './render.ts';
 import { reportChangedManualSteps, rewordOldPlanMessagesToMatchNewPlan } from './rewording.ts';
-import {
-  describeCodeChanges,
-  describeRestartDropIn,
-  isSameKp2pcmBuild,
-  type WrittenFiles,
-} from './script-changes.ts';
+import { describeCodeChanges, isSameKp2pcmBuild, type WrittenFiles } from './script-changes.ts';
 import { hideSecretsOfStoredPlans } from './stored-secrets.ts';
 import { describeNewInexactTranslations, summarizeChanges } from './summary.ts';
 import { describeChangedFaults, describeVerdictChanges, needsDecision } from './verdict-changes.ts';
@@ -42,15 +37,13 @@ function compareUnmasked(before: Compared, after: Compared): Comparison {
     before.plan && after.plan && mayBeReworded
       ? rewordOldPlanMessagesToMatchNewPlan(before.plan, after.plan)
       : before.plan;
-  const planComparison =
-    rewordedOldPlan && after.plan && describePlanChanges(rewordedOldPlan, after.plan, after.build);
+  const planComparison = rewordedOldPlan && after.plan && describePlanChanges(rewordedOldPlan, after.plan);
   const artefacts = diffArtefacts(before.artefacts, after.artefacts);
   const plans = before.plan && after.plan && ([before.plan, after.plan] as const);
   const changedScripts = plans ? describeChangedScripts(...plans, mayBeReworded) : [];
   const changes = planComparison?.changes ?? [];
   const code = [
     ...(artefacts.length > 0 ? describeCodeChanges(before, after, changes, changedScripts.length > 0) : []),
-    ...(after.plan ? describeRestartDropIn(before, after, after.plan) : []),
     ...(before.plan && rewordedOldPlan ? reportChangedManualSteps(before.plan, rewordedOldPlan) : []),
   ];
   const verdictChanges = plans ? describeVerdictChanges(...plans) : [];
@@ -111,16 +104,16 @@ export function getClusterNameAndNodes({ cluster, nodes }: Plan): ComparedCluste
   return { name: cluster.name, nodes: nodes.map(({ name }) => name) };
 }
 
-function describePlanChanges(before: Plan, after: Plan, build: Compared['build']) {
+function describePlanChanges(before: Plan, after: Plan) {
   const changes = comparePlans(before, after);
   const losses = describeNewInexactTranslations(before, after);
   const faults = describeChangedFaults(before, after);
-  const interruptions = changes.length > 0 ? listInterruptions(before, after, build) : [];
+  const interruptions = changes.length > 0 ? listInterruptions(before, after) : [];
   const lostFailovers = changes.length > 0 ? describeLostFailovers(before, after) : [];
   return {
     ...(lostFailovers.length > 0 && { lostFailovers }),
     summary: summarizeChanges(before, after, changes),
-    moves: describeVipChanges(before, after, build),
+    moves: describeVipChanges(before, after),
     ...describeChangedCommands(before, after),
     changes,
     ...(interruptions.length > 0 && { interruptions }),

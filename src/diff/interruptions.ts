@@ -1,5 +1,4 @@
 import { groupByKey } from '../collections/group-by-key.ts';
-import type { BuildIdentity } from '../emit/build-identity.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
@@ -7,8 +6,8 @@ import { getResourceParametersOnNode, listVipChanges, type VipChange } from './a
 import { listGroupsWithRestartedPrimary } from './replication-changes.ts';
 
 /** Lists what restarts, stops or goes down when migrate.sh applies a new plan, such as "web restarts". */
-export function listInterruptions(before: Plan, after: Plan, build?: BuildIdentity): string[] {
-  const vipChanges = listVipChanges(before, after, build);
+export function listInterruptions(before: Plan, after: Plan): string[] {
+  const vipChanges = listVipChanges(before, after);
   const all = [
     ...listInterruptedServers(before, after),
     ...listInterruptedServices(before, after, vipChanges),
@@ -34,9 +33,7 @@ function listInterruptedServers(before: Plan, after: Plan): string[] {
 function listInterruptedServices(before: Plan, after: Plan, vipChanges: readonly VipChange[]): string[] {
   const { services } = getResourceLookupTables(before);
   const describe = (plan: Plan, id: string): string =>
-    JSON.stringify(Object.entries(getResourceParametersOnNode(plan, id) ?? {}).sort())
-      // Earlier releases kept this suffix, and an update drops it without a restart.
-      .replace(/("systemd:[^"]+)\.service"/, '$1"');
+    JSON.stringify(Object.entries(getResourceParametersOnNode(plan, id) ?? {}).sort());
   const changed = new Set(
     services.map(({ id }) => id).filter((id) => describe(before, id) !== describe(after, id)),
   );

@@ -19,7 +19,7 @@ export function listOpenWarnings(plan: Plan, earlierPlan?: Plan, mayBeReworded =
   const listOpen = ({ warnings = [] }: Plan): PlanWarning[] =>
     warnings.filter(({ accepted }) => accepted === undefined);
   const open = listOpen(plan);
-  if (!earlierPlan || !recordsWarnings(earlierPlan)) return open;
+  if (!earlierPlan || earlierPlan.unrecorded === 'warnings') return open;
   const earlier = listOpen(earlierPlan);
   const knownTexts = new Set(earlier.map(({ summary }) => summary));
   const [earlierByCode, byCode] = [earlier, open].map((list) => groupByKey(list, ({ code }) => code));
@@ -28,11 +28,6 @@ export function listOpenWarnings(plan: Plan, earlierPlan?: Plan, mayBeReworded =
   return open
     .map((warning) => ({ ...warning, isNew: !knownTexts.has(warning.summary) && !isReworded(warning.code) }))
     .sort((one, other) => Number(other.isNew) - Number(one.isNew));
-}
-
-/** False for a plan of a release before 0.5.0, which gave no verdict and stored no list of warnings. */
-export function recordsWarnings({ warnings, unreadScripts }: Plan): boolean {
-  return warnings !== undefined || unreadScripts !== undefined;
 }
 
 const maxPlaces = 3;

@@ -1,7 +1,4 @@
-import { areFromDifferentBuilds } from '../earlier-releases/script-headers.ts';
 import { type BuildIdentity, formatVersionWithChecksum } from '../emit/build-identity.ts';
-import { getResourceLookupTables } from '../plan/contents.ts';
-import type { Plan } from '../plan/plan.ts';
 import { joinWithAnd } from '../text/phrases.ts';
 import type { ComparedArtefact, PlanChange } from './compare-plans.ts';
 
@@ -54,7 +51,7 @@ export function describeCodeChanges(
     .map(({ name }) => name);
   const agents = changes.flatMap((change) => findChangedAgent(change) ?? []);
   return [
-    ...describeKp2pcmVersionChange(before, after, scripts),
+    ...describeKp2pcmVersionChange(before, after),
     ...(changed.length > 0 ? [`Script code has changed in ${joinWithAnd(changed)}.`] : []),
     ...(agents.length > 0
       ? [`The code of the agent${agents.length > 1 ? 's' : ''} ${joinWithAnd(agents)} has changed.`]
@@ -67,23 +64,6 @@ export function describeCodeChanges(
 export function findChangedAgent({ area, kind, name }: PlanChange): string | undefined {
   if (area !== 'file' || kind !== 'changed') return undefined;
   return /\/(?:resource\.d\/kp2pcm\/|alerts\/kp2pcm-)([^/]+)$/.exec(name)?.[1];
-}
-
-/**
- * Announces the drop-in that an upgrade from 0.9.0 or earlier adds to managed units. It is no file of the plan, because
- * migrate.sh derives it from the unit on each node.
- */
-export function describeRestartDropIn(before: WrittenFiles, after: WrittenFiles, plan: Plan): string[] {
-  const name = '51-kp2pcm.conf';
-  const isNew = findChangedScripts(before, after).some(
-    (script) => script.name === 'migrate.sh' && !script.before.includes(name) && script.after.includes(name),
-  );
-  const hasUnits = getResourceLookupTables(plan).services.some(({ agent }) => agent.startsWith('systemd:'));
-  return isNew && hasUnits && !isSameKp2pcmBuild(before.build, after.build)
-    ? [
-        `migrate.sh adds /etc/systemd/system/UNIT.service.d/${name} to each managed unit that has Restart=. That file keeps the setting.`,
-      ]
-    : [];
 }
 
 /** Returns the program of kp2pcm-own-address.service. It is no file of the plan, because it is the same for all plans. */
@@ -109,25 +89,13 @@ export function isSameKp2pcmBuild(one: BuildIdentity | undefined, other: BuildId
   return one?.version === other?.version && one?.scriptCode === other?.scriptCode;
 }
 
-function describeKp2pcmVersionChange(
-  before: WrittenFiles,
-  after: WrittenFiles,
-  scripts: readonly ScriptPair[],
-): string[] {
-  const [oldBuild, newBuild] = [before.build, after.build];
-  if (!isSameKp2pcmBuild(oldBuild, newBuild)) {
-    if (before.artefacts.length === 0 || after.artefacts.length === 0) return [];
-    const [oldVersion, newVersion] = [oldBuild, newBuild].map((build) =>
-      build ? formatVersionWithChecksum(build) : 'an unknown version',
-    );
-    return [`Another version of kp2pcm wrote the new files: ${newVersion} instead of ${oldVersion}.`];
-  }
-  if (!newBuild || newBuild.scriptCode !== undefined) return [];
-  return scripts.some((script) => areFromDifferentBuilds(script.before, script.after))
-    ? [
-        `Another version of kp2pcm wrote the new files, although both have the version number ${newBuild.version}.`,
-      ]
-    : [];
+function describeKp2pcmVersionChange(before: WrittenFiles, after: WrittenFiles): string[] {
+  if (isSameKp2pcmBuild(before.build, after.build)) return [];
+  if (before.artefacts.length === 0 || after.artefacts.length === 0) return [];
+  const [oldVersion, newVersion] = [before, after].map(({ build }) =>
+    build ? formatVersionWithChecksum(build) : 'an unknown version',
+  );
+  return [`Another version of kp2pcm wrote the new files: ${newVersion} instead of ${oldVersion}.`];
 }
 
 function findChangedScripts(before: WrittenFiles, after: WrittenFiles): ScriptPair[] {

@@ -1,11 +1,10 @@
 import { judgePlan, type Verdict } from '../emit/report/gain-and-cost/verdict.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
-import { recordsWarnings } from './open-warnings.ts';
 
 /** Returns sentences about a changed verdict, and about the warnings that kp2pcm.yaml did not accept before. */
 export function describeVerdictChanges(before: Plan, after: Plan): string[] {
-  if (!recordsWarnings(before)) return [];
+  if (before.unrecorded === 'warnings') return [];
   const [oldText, text] = [judgePlan(before).text, judgePlan(after).text];
   const known = new Set(describeAcceptedWarnings(before));
   return [

@@ -1,21 +1,44 @@
-// This file helps to read a plan.json that an earlier kp2pcm release wrote. Such a file has the current format version,
-// but lacks the fields that were added later.
+// A stored plan.json has the current format version, but may lack fields that were added later. Whatever reads one calls
+// upgradeStoredPlan, so that no other code needs to know which release wrote it.
+import type { CheckOffer, Plan, Resource } from '../plan/plan.ts';
+import { addEffectToStoredWarning, recoverWarningsOfStoredPlan } from './stored-warnings.ts';
 
-/**
- * A plan.json from a release before 0.3.0 has no field `agents`. Such a plan is read as `--agents fast`, because those
- * releases always used kp2pcm's own resource agents.
- */
-export const agentsOptionOfOldPlans = 'fast';
+/** Up to 0.9.1, a plan offered to replace a ping check, and named its host. Such an offer is void. */
+type StoredPlan = Omit<Plan, 'offers'> & { readonly offers?: readonly (CheckOffer & { host?: string })[] };
 
-/** Returns a copy of a stored plan with an empty list for each list field that earlier releases did not write. */
-export function fillMissingFieldsWithEmptyLists<StoredPlan extends object>(plan: StoredPlan): StoredPlan {
-  return { secrets: [], colocations: [], orders: [], fencingLevels: [], alerts: [], ...plan };
+/** Brings a plan of any release to today's form. A plan that has this form keeps its contents. */
+export function upgradeStoredPlan(stored: StoredPlan): Plan {
+  const { secrets = [], colocations = [], orders = [], fencingLevels = [], alerts = [], offers } = stored;
+  return {
+    ...stored,
+    ...{ secrets, colocations, orders, fencingLevels, alerts },
+    // Before 0.3.0, there was only the fast profile.
+    agents: stored.agents === 'standard' ? 'standard' : 'fast',
+    resources: stored.resources.map(renameAgent),
+    ...(Array.isArray(offers) && { offers: offers.filter((offer) => offer?.host === undefined) }),
+    ...(stored.unreadScripts === undefined && recoverFactsOfVerdict(stored)),
+  };
 }
 
-/**
- * True for the resource agents that, in older kp2pcm releases, learned of changes from a background process (the
- * watcher). In the current release these agents poll instead.
- */
-export function didAgentUseWatcherDaemonInOldReleases(agent: string): boolean {
-  return agent === 'ocf:kp2pcm:track-file' || agent === 'ocf:kp2pcm:track-process';
+/** Some builds of 0.2.0 had other names for two agents. */
+const renamedAgents: ReadonlyMap<string, string> = new Map([
+  ['ocf:kp2pcm:IPaddr2', 'ocf:kp2pcm:vip'],
+  ['ocf:kp2pcm:route', 'ocf:kp2pcm:ip-route'],
+]);
+
+/** Up to 0.7.0, a unit could have its suffix. A stored plan may also have been edited or damaged. */
+function renameAgent(resource: Resource): Resource {
+  if (resource.kind !== 'primitive' || typeof resource.agent !== 'string') return resource;
+  const agent = renamedAgents.get(resource.agent) ?? resource.agent.replace(/^(systemd:.+)\.service$/, '$1');
+  return { ...resource, agent };
+}
+
+/** Up to 0.5.0, a plan did not say which scripts kp2pcm had read. Up to 0.4.0, it had no list of warnings either. */
+function recoverFactsOfVerdict(stored: Plan): Pick<Plan, 'unreadScripts' | 'warnings' | 'unrecorded'> {
+  const { warnings, scripts } = stored;
+  return {
+    unreadScripts: [],
+    warnings: (warnings ?? recoverWarningsOfStoredPlan(stored)).map(addEffectToStoredWarning),
+    ...(warnings === undefined ? { unrecorded: 'warnings' } : scripts && { unrecorded: 'scripts' }),
+  };
 }

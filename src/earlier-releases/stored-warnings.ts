@@ -2,21 +2,15 @@
 // patterns in this file match those released sentences, so they do not change when a message is reworded.
 
 import type { WarningEffect } from '../../grammar/source/diagnostic.ts';
-
-interface StoredWarning {
-  readonly code: string;
-  readonly summary: string;
-  readonly detail?: string;
-  readonly effect?: WarningEffect;
-}
+import type { Plan, PlanWarning } from '../plan/plan.ts';
 
 /** Returns a warning with its `effect`, which kp2pcm 0.5.0 did not store. */
-export function addEffectToStoredWarning<Warning extends StoredWarning>(warning: Warning): Warning {
+export function addEffectToStoredWarning(warning: PlanWarning): PlanWarning {
   const effect = warning.effect ?? readEffect(warning);
   return effect ? { ...warning, effect } : warning;
 }
 
-function readEffect({ code, detail = '' }: StoredWarning): WarningEffect | undefined {
+function readEffect({ code, detail = '' }: PlanWarning): WarningEffect | undefined {
   if (code === 'KP358') return remainingProblem.test(detail) ? 'problem-remains' : 'problem-may-end';
   if (code !== 'KP382') return undefined;
   if (detail.includes('counts, with weight')) return 'only-weight-counts';
@@ -34,23 +28,24 @@ const codesOfSteps: readonly (readonly [code: string, pattern: RegExp])[] = [
   ['KP572', /may depend on Keepalived/],
 ];
 
-/** Finds the warnings about scripts and fencing in a plan of kp2pcm 0.4.0 or earlier, which has no list of warnings. */
-export function recoverWarningsOfStoredPlan<From>({
-  manualSteps,
-  faults = [],
-}: {
-  readonly manualSteps: readonly { title: string; instruction: string; from: From }[];
-  readonly faults?: readonly { summary: string; detail: string; from: From }[];
-}): (StoredWarning & { readonly from: From })[] {
+/** Finds the existing problems, and the warnings about scripts and fencing, in a plan without a list of warnings. */
+export function recoverWarningsOfStoredPlan({ manualSteps, faults = [] }: Plan): PlanWarning[] {
   const ofSteps = manualSteps
     .filter(({ title }) => title.startsWith('Change what '))
     .flatMap(({ title, instruction, from }) => {
       const [code] = codesOfSteps.find(([, pattern]) => pattern.test(instruction)) ?? [];
       return code === undefined ? [] : { code, summary: title, detail: instruction, from };
     });
-  const ofFaults = faults.filter(({ detail }) => remainingProblem.test(detail));
+  // The codes of the other existing problems are not known.
+  const ofFaults = faults.map(
+    (fault): PlanWarning => ({
+      ...fault,
+      code: remainingProblem.test(fault.detail) ? 'KP358' : '',
+      isExisting: true,
+    }),
+  );
   const ofFencing = manualSteps.flatMap(({ title, from }) =>
     title === 'Decide on fencing' ? { code: 'KP303', summary: title, from } : [],
   );
-  return [...ofSteps, ...ofFencing, ...ofFaults.map((fault) => ({ ...fault, code: 'KP358' }))];
+  return [...ofSteps, ...ofFencing, ...ofFaults];
 }

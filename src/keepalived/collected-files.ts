@@ -23,7 +23,7 @@ export function correctCopyWithFacts(
       .map((pattern) => getParentDirectory(pattern.replace(/[*?[].*/s, '')))
       .filter((directory) => !missing.has(directory)),
   );
-  // The facts of 0.6.0 do not list the line ends. But they were written with LF, so they show whether Git has converted.
+  // Stored facts may not list the line ends. But they were written with LF, so they show whether Git has converted.
   const factsFile = files.read(mapRemotePathToLocalCopy(mainPath, `/${factsFileName}`));
   const restoresLineEnds =
     facts.crlfFiles !== undefined || (factsFile.kind === 'text' && factsFile.text.includes('\r\n'));

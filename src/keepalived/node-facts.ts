@@ -17,7 +17,7 @@ export interface NodeFacts {
   /** ID and VERSION_ID of os-release(5), such as `debian 12`. */
   readonly distribution?: string | undefined;
   readonly isProxmox?: boolean | undefined;
-  /** True if the account keepalived_script exists. Absent in the facts up to kp2pcm 0.9.1. */
+  /** True if the account keepalived_script exists. Stored facts may lack it. */
   readonly hasScriptAccount?: boolean | undefined;
   readonly keepalived: {
     readonly release?: Release | undefined;
@@ -30,13 +30,13 @@ export interface NodeFacts {
   };
   /** The units of configuration management that are enabled or active, such as `puppet`. */
   readonly configurationAgents?: readonly string[] | undefined;
-  /** What stops or starts Keepalived from outside. Absent if nothing does, and in the facts before kp2pcm 0.9.1. */
+  /** What stops or starts Keepalived from outside. Absent if nothing does. Stored facts may lack it. */
   readonly controls?: readonly KeepalivedControl[] | undefined;
   /** True if the search for `controls` has failed or timed out. */
   readonly isSearchUnfinished?: boolean | undefined;
   readonly addresses: readonly FixedAddress[];
   readonly servers: readonly RunningServer[];
-  /** The services that the scripts name. Absent in the facts of kp2pcm 0.6.0. */
+  /** The services that the scripts name. Stored facts may lack it. */
   readonly units?: readonly NamedUnit[] | undefined;
   /** The files that the scripts run, and that were not copied because they are compiled or belong to the system. */
   readonly programs: readonly string[];
@@ -46,7 +46,7 @@ export interface NodeFacts {
   readonly notCopied?: readonly string[] | undefined;
   /** The wildcards of includes that match no file on the node, as absolute paths. */
   readonly emptyIncludes?: readonly string[] | undefined;
-  /** The copied files that have the line ends of Windows on the node. Absent in the facts of kp2pcm 0.6.0. */
+  /** The copied files that have the line ends of Windows on the node. Stored facts may lack it. */
   readonly crlfFiles?: readonly string[] | undefined;
   /** Present if the secrets in the copies are masked. It lists the hosts whose VRRP passwords were compared. */
   readonly maskedWith?: readonly string[] | undefined;
@@ -75,11 +75,11 @@ export interface NamedUnit {
   readonly name: string;
   /** The unit that runs the service. Absent if the node has none, or if the process runs outside it. */
   readonly unit?: string | undefined;
-  /** Absent in the facts of kp2pcm 0.7.0, and if a notify script stops the unit. */
+  /** Absent if a notify script stops the unit. Stored facts may lack it. */
   readonly state?: (typeof unitStates)[number] | undefined;
   /** TimeoutStopSec of the unit. Absent if it has no limit. */
   readonly stopTimeoutMs?: number | undefined;
-  /** True if a crash loop of a running unit would never reach its start limit. Absent before kp2pcm 0.9.1. */
+  /** True if a crash loop of a running unit would never reach its start limit. Stored facts may lack it. */
   readonly restartsWithoutEnd?: boolean | undefined;
 }
 

@@ -58,6 +58,7 @@ export const memberPlaces = [
 type PlanLists = Omit<
   PlanBody,
   | 'sources'
+  | 'unrecorded'
   | 'release'
   | 'agents'
   | 'nodes'

@@ -5,7 +5,7 @@ export const thirdMachine = 'HOST';
 export interface Advice {
   /** The words to add to the command line, such as `--manage-services`. */
   readonly options: readonly string[];
-  /** What the options achieve, as a clause. Absent in the plans of kp2pcm 0.7.0. */
+  /** What the options achieve, as a clause. A stored plan may lack it. */
   readonly benefit?: string;
   /** The whole command, for the directory of the input files. */
   readonly command: string;
@@ -19,7 +19,7 @@ export interface Advice {
 export interface ServiceCheck {
   /** The ID of the resource group that tracked the check. */
   readonly group: string;
-  /** The name of the service. Absent in the plans of kp2pcm 0.8.0. */
+  /** The name of the service. A stored plan may lack it. */
   readonly service?: string;
   /** The longest time until the check had failed, or had stopped Keepalived. */
   readonly detectionMs: number;

@@ -1,5 +1,4 @@
 import { groupByKey } from '../collections/group-by-key.ts';
-import { agentsOptionOfOldPlans } from '../earlier-releases/stored-plans.ts';
 import type { AgentProfile, PlanBody, Primitive } from './plan.ts';
 import { unwrapAgent } from './wrapped-agents.ts';
 
@@ -12,13 +11,8 @@ export function getResourceLookupTables(plan: PlanBody): ReturnType<typeof build
   return contents;
 }
 
-/**
- * Returns the set of resource agents that a plan uses: `standard` or `fast`. Plans written before kp2pcm 0.3.0 do not
- * record this, and count as `fast`.
- */
-export function profileOf({ agents }: Pick<PlanBody, 'agents'>): AgentProfile {
-  return agents === 'standard' || agents === 'fast' ? agents : agentsOptionOfOldPlans;
-}
+/** Returns the set of resource agents that a plan uses. */
+export const profileOf = ({ agents }: Pick<PlanBody, 'agents'>): AgentProfile => agents;
 
 /** Returns the resources that run the user's services, as opposed to VIPs, checks and other helper resources. */
 export function servicesOf(plan: PlanBody): readonly Primitive[] {

@@ -39,7 +39,7 @@ export interface EventDowntime {
 /**
  * Estimates the downtime of the VIPs and of their services in each event. The figures include the wait for a watchdog
  * and the delay of a fencing device. They do not include the time that the device itself needs, nor the time that a
- * service itself needs to start. Returns undefined for a plan that was written before kp2pcm 0.3.0.
+ * service itself needs to start. Returns undefined for a stored plan without estimates.
  * @param instances The groups to consider. By default, each figure is for the slowest of all groups.
  */
 export function estimateDowntimeByEvent(

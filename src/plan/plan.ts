@@ -226,8 +226,6 @@ export interface CheckOffer {
   readonly check: string;
   /** The resource agent that --manage-services would use instead of the check, such as `systemd:haproxy`. */
   readonly agent: string;
-  /** Only in plans of 0.9.1 and earlier: the host that ocf:pacemaker:ping would have pinged. Such an offer is void. */
-  readonly host?: string;
 }
 
 /**
@@ -377,7 +375,7 @@ export type FateKind = (typeof fateKinds)[number];
  * The ratings for a line of keepalived.conf whose behaviour is not fully preserved. `approximate` means that Pacemaker
  * behaves only similarly. `manual` means that the administrator must recreate the behaviour.
  */
-export const lossKinds = ['approximate', 'manual'] as const satisfies readonly FateKind[];
+const lossKinds = ['approximate', 'manual'] as const satisfies readonly FateKind[];
 export type LossKind = (typeof lossKinds)[number];
 
 /**
@@ -540,11 +538,11 @@ export interface ClusterSettings {
   /** The expected time from an unexpected node failure until another node holds the VIPs, in milliseconds. */
   readonly failoverMs: number;
   /**
-   * The estimated downtime of the VIPs with Keepalived, with `--agents standard` and with `--agents fast`. Absent in
-   * plans written before kp2pcm 0.3.0.
+   * The estimated downtime of the VIPs with Keepalived, with `--agents standard` and with `--agents fast`. A stored plan may
+   * lack it.
    */
   readonly downtime?: DowntimeBySetup & {
-    /** The same figures for each resource group. Absent if there is only one, and in plans of kp2pcm 0.3.0. */
+    /** The same figures for each resource group. Absent if there is only one. A stored plan may lack it. */
     readonly groups?: readonly (DowntimeBySetup & { readonly group: string })[];
   };
   readonly quorumPolicy: 'ignore' | 'stop' | 'freeze' | 'suicide' | 'demote';
@@ -613,11 +611,8 @@ export interface Plan extends SecretsOfCommands {
   readonly sources: readonly string[];
   /** The Keepalived release whose rules were used to read the input files. */
   readonly release?: Release;
-  /**
-   * The value of `--agents` that the plan was generated with. Absent in plans written before kp2pcm 0.3.0, which are
-   * treated as `fast`.
-   */
-  readonly agents?: AgentProfile;
+  /** The value of `--agents` that the plan was generated with. */
+  readonly agents: AgentProfile;
   /** True if the plan was generated with `--plain`, which writes short, linear scripts instead of the full ones. */
   readonly plain?: true;
   readonly nodes: readonly PlanNode[];
@@ -644,7 +639,7 @@ export interface Plan extends SecretsOfCommands {
   readonly offers?: readonly CheckOffer[];
   /**
    * The check scripts whose services only `--upgrade-services` hands to Pacemaker, because an earlier release wrote the
-   * output directory. Absent only in plans of kp2pcm 0.6.0 and earlier.
+   * output directory. If a stored plan lacks the field, that applies to all checks.
    */
   readonly heldBackChecks?: readonly string[];
   readonly serviceChecks?: readonly ServiceCheck[];
@@ -657,14 +652,19 @@ export interface Plan extends SecretsOfCommands {
   readonly scripts?: readonly NeededScript[];
   /**
    * The settings of keepalived.conf that migrate.sh compares with the files on the nodes. A setting without `node`
-   * applies to all nodes. Absent in plans of kp2pcm 0.3.0 and earlier.
+   * applies to all nodes. A stored plan may lack them.
    */
   readonly assumedSettings?: readonly { readonly setting: string; readonly node?: string }[];
   /** True if there are notify scripts, and kp2pcm was given every script file that they run. Absent otherwise. */
   readonly hasAllNotifyFiles?: true;
-  /** The paths of the script files that kp2pcm was not given. Absent only in plans of kp2pcm 0.5.0 and earlier. */
+  /** The paths of the script files that kp2pcm was not given. */
   readonly unreadScripts?: readonly string[];
-  /** The user's scripts of which kp2pcm has read a copy. Absent if there are none, and up to kp2pcm 0.7.0. */
+  /**
+   * Says that a stored plan did not record which scripts kp2pcm had read, or not even its warnings. Only the reader of
+   * such a plan sets this field.
+   */
+  readonly unrecorded?: 'scripts' | 'warnings';
+  /** The user's scripts of which kp2pcm has read a copy. Absent if there are none. A stored plan may lack it. */
   readonly scriptCopies?: readonly ScriptCopy[];
   readonly keepalivedStops?: KeepalivedStops;
   /** True if the files of all given nodes come from `kp2pcm collect`. */
@@ -683,7 +683,7 @@ export interface Plan extends SecretsOfCommands {
   readonly manualSteps: readonly ManualStep[];
   /** The problems of the existing Keepalived setup. The field is absent if there are none. */
   readonly faults?: readonly FailoverFault[];
-  /** The warnings of the translation. Absent if there are none, and in plans of kp2pcm 0.4.0 and earlier. */
+  /** The warnings of the translation. Absent if there are none. */
   readonly warnings?: readonly PlanWarning[];
   /** What `--strict` objects to, such as `2 approximate` and `1 unknown`. Absent if the translation is exact. */
   readonly inexact?: readonly string[];

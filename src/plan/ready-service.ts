@@ -3,7 +3,7 @@ import type { Origin, PlanBody } from './plan.ts';
 /** The rule that moves the VIPs before a cloned service stops. */
 export const readyServiceRule = 'ready-service';
 
-/** True for the orders of that rule, and for the clones NAME-ready in a stored plan of kp2pcm 0.7.0 or 0.8.0. */
+/** True for the orders of that rule. */
 export const isPartOfServiceReadiness = ({ origin }: { readonly origin: Origin }): boolean =>
   origin.rule === readyServiceRule;
 

@@ -3,8 +3,7 @@ import type { Plan } from './plan.ts';
 
 /**
  * Returns the longest times in which Keepalived had the VIPs down, and in which requests failed, after a service had
- * failed for good. Both are infinite if no check moved the VIPs. Returns undefined if that is not known, as in a plan of
- * kp2pcm 0.7.0 or earlier.
+ * failed for good. Both are infinite if no check moved the VIPs. Returns undefined if that is not known.
  */
 export function estimateFailoverByChecks({
   serviceChecks,

@@ -2,10 +2,6 @@ import type { Diagnostic, Note, Span } from '../../grammar/source/diagnostic.ts'
 import { groupByKey } from '../collections/group-by-key.ts';
 import { findAcceptedWarnings } from '../companion/accepted.ts';
 import type { AcceptedMessage } from '../companion/companion.ts';
-import {
-  addEffectToStoredWarning,
-  recoverWarningsOfStoredPlan,
-} from '../earlier-releases/stored-warnings.ts';
 import { type Place, type Plan, type PlanWarning, toSourcePosition } from './plan.ts';
 
 /**
@@ -67,6 +63,5 @@ function describeRemedy({ help, suggestion }: Diagnostic): string | undefined {
 
 /** Returns the warnings with one of the codes, whether they are accepted or not. */
 export function findWarnings(plan: Plan, ...codes: readonly string[]): PlanWarning[] {
-  const warnings: readonly PlanWarning[] = plan.warnings ?? recoverWarningsOfStoredPlan(plan);
-  return warnings.filter(({ code }) => codes.includes(code)).map(addEffectToStoredWarning);
+  return (plan.warnings ?? []).filter(({ code }) => codes.includes(code));
 }

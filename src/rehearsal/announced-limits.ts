@@ -76,7 +76,7 @@ export function findAnnouncedTimes(
       (name === 'splitBrainEnds' ? endsSplitBrain(situation) && (hasMoved || cause === 'contact') : hasMoved),
   );
   if (names.length === 0) return { downtimeMs: 0, requestsMs: 0 };
-  // The report of a plan before kp2pcm 0.3.0 has only one figure.
+  // The report of a stored plan without estimates has only one figure.
   const findLongest = (key: 'pacemakerMs' | 'pacemakerRequestsMs'): number =>
     Math.max(...names.map((name) => estimates?.[name][key] ?? plan.cluster.failoverMs));
   const { services, notifiers } = getResourceLookupTables(plan);

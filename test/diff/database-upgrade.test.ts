@@ -4,7 +4,6 @@ import { describeChangedReplication } from '../../src/diff/replication-changes.t
 import { listCostsOfProtectingData } from '../../src/emit/report/gain-and-cost/costs-of-data.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../src/plan/plan.ts';
-import { restartRule } from '../../src/plan/restarted-redis.ts';
 import { getFixturePlan } from '../docs/fixture-plans.ts';
 import { buildTranslateInputForFixture, translatedCases } from '../fixtures.ts';
 
@@ -19,8 +18,10 @@ it('an upgrade keeps the longer token of a fenced database', () => {
   expect([plan.cluster.tokenMs, upgraded?.cluster.tokenMs]).toEqual([1600, 3000]);
 });
 
-it('only the upgrade from 0.8.0 says that a full stop of Redis now needs a command', () => {
-  const earlier: Plan = JSON.parse(JSON.stringify(plan).replaceAll(restartRule, ''));
+it('only a change from `prefer: availability` says that a full stop of Redis now needs a command', () => {
+  const earlier: Plan = JSON.parse(JSON.stringify(plan), (key, value) =>
+    key === 'attributes' && value.resource ? { ...value, prefer: 'availability' } : value,
+  );
   expect(describeChangedReplication(earlier, plan)).toEqual([expect.stringMatching(/^After a full stop/)]);
   expect(describeChangedReplication(plan, plan)).toEqual([]);
 });

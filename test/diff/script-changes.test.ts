@@ -43,13 +43,11 @@ ${code}
 
 const compareFakeOutputDirectories = (before: OutputSettings, after: OutputSettings) =>
   compareBundles(buildFakeOutputDirectory(before), buildFakeOutputDirectory(after));
-const sameName =
-  'Another version of kp2pcm wrote the new files, although both have the version number 0.2.0.';
 const scriptCode = 'Script code has changed in rollback.sh.';
 
 test('changed script code is reported as such, even if both builds have the same version number', () => {
   const text = renderText(compareFakeOutputDirectories({}, { code: 'ipvsadm -C' }));
-  expect(text).toContain(`${sameName}\n${scriptCode}\nThe plan stays the same.\n`);
+  expect(text).toContain(`${scriptCode}\nThe plan stays the same.\n`);
   expect(text).not.toContain('Only comments');
 });
 
@@ -58,9 +56,9 @@ test.each<[string, OutputSettings, string[] | undefined]>([
   [
     'changed script code even if a priority has changed too',
     { priority: 160, code: 'ipvsadm -C' },
-    [sameName, scriptCode],
+    [scriptCode],
   ],
-  ['another build but no changed code if only a script comment is new', { code: '# Why.\ntrue' }, [sameName]],
+  ['no changed code if only a script comment is new', { code: '# Why.\ntrue' }, undefined],
   ['the changed code of a resource agent', { agent: 'false' }, ['The code of the agent track has changed.']],
   [
     'that another kp2pcm release wrote the new files',

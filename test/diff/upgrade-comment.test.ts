@@ -22,12 +22,9 @@ function writeReleases(instance: InstanceOptions, options?: TranslateOptions) {
     build: { version, scriptCode: '0' },
     artefacts: now.artefacts.map((file) => ({ ...file, text: file.text.replace(code, replacement) })),
   });
-  const withoutSender = JSON.parse(
-    JSON.stringify(plan, (key, value) => (key === 'arp_sender' ? undefined : value)),
-  );
   return {
     now,
-    v8: { ...imitate('0.8.0', /^print_own_address_program/m, 'other'), plan: withoutSender },
+    v8: imitate('0.8.0', /^print_own_address_program/m, 'other'),
     v9: imitate('0.9.0', /^END_OF_PROGRAM$/gm, 'true\n$&'),
   };
 }
@@ -38,16 +35,6 @@ const describeUpgrade = (before: Compared, after: Compared): string => {
   const { code = [], stepsAfterMerge = [] } = compareBundles(before, after);
   return [...code, ...stepsAfterMerge].join(' ');
 };
-
-it('only the return to 0.8.0 restarts an IPv4 VIP, and its upgrade says so', () => {
-  const { now, v8, v9 } = pair;
-  expect(compareBundles(v8, now).interruptions).toBeUndefined();
-  expect(compareBundles(now, v8).interruptions).toEqual(['192.0.2.1 restarts']);
-  expect([v8, v9].map((old) => /Undoing it .* restarts/.test(describeUpgrade(old, now)))).toEqual([
-    true,
-    false,
-  ]);
-});
 
 it('an upgrade with the same plan names the root service, and needs migrate.sh', () => {
   const { now, v8, v9 } = writeReleases({ addresses: ['2001:db8::1/64'] });
@@ -104,19 +91,4 @@ it('an upgrade names a changed agent once', () => {
   const comment = renderMarkdown(compareBundles({ ...v9, plan: { ...now.plan, files } }, now));
   expect(comment).toMatch(/The code of the agents? .*notify.* has changed/);
   expect(comment).not.toContain('Also changed');
-});
-
-it('an upgrade names the drop-in that keeps Restart= of a managed unit, if it is new', () => {
-  const companion = parseCompanion('services: {web: {agent: "systemd:haproxy", follows: VI_1}}');
-  const { now, v9 } = writeReleases({}, { companion });
-  const removeDropIn = (files: Compared): Compared => ({
-    ...files,
-    artefacts: files.artefacts.map((file) => ({ ...file, text: file.text.replaceAll('51-kp2pcm', 'other') })),
-  });
-  const upgrades = [
-    describeUpgrade(removeDropIn(v9), now),
-    describeUpgrade(v9, now),
-    describeUpgrade(removeDropIn(pair.v9), pair.now),
-  ];
-  expect(upgrades.map((text) => /adds \S+51-kp2pcm\.conf/.test(text))).toEqual([true, false, false]);
 });

@@ -132,9 +132,7 @@ export function summariseTranslation(diagnostics: readonly Diagnostic[], plan: P
             node,
           ]),
         ),
-        ...(plan.offers ?? []).map(({ check, agent, host = '' }) =>
-          `${check} could be ${agent} ${host}`.trim(),
-        ),
+        ...(plan.offers ?? []).map(({ check, agent }) => `${check} could be ${agent}`),
         ...plan.manualSteps
           // Omit the manual steps about fencing and Corosync links, because they only repeat the messages KP303 and
           // KP224.

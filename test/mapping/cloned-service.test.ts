@@ -3,6 +3,7 @@ import { listStepsAfterMerge } from '../../src/diff/after-merge.ts';
 import { comparePlans } from '../../src/diff/compare-plans.ts';
 import { listInterruptions } from '../../src/diff/interruptions.ts';
 import { summarizeChanges } from '../../src/diff/summary.ts';
+import { upgradeStoredPlan } from '../../src/earlier-releases/stored-plans.ts';
 import { buildOrderedPcsCommands } from '../../src/emit/commands/commands.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
@@ -137,7 +138,7 @@ describe('the comment on an update', () => {
 
   it('announces no restart if a unit only loses its suffix', () => {
     const before = JSON.parse(JSON.stringify(after).replaceAll('"systemd:nginx"', '"systemd:nginx.service"'));
-    expect(listInterruptions(before, after)).toEqual([]);
+    expect(listInterruptions(upgradeStoredPlan(before), after)).toEqual([]);
   });
 
   it('says that the archived rollback.sh leaves a new drop-in', () => {

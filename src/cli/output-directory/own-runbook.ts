@@ -1,4 +1,4 @@
-// RUNBOOK.md is a common name, and output directories had no such file before 0.7.0. A user's file of that name is
+// RUNBOOK.md is a common name, and a stored output directory may have no such file. A user's file of that name is
 // therefore neither replaced nor compared, and it does not keep kp2pcm from writing the other files.
 
 import { lstatSync, readFileSync } from 'node:fs';

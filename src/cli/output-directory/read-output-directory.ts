@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import type { Compared } from '../../diff/compare-output-directories.ts';
 import type { ComparedArtefact } from '../../diff/compare-plans.ts';
-import { fillMissingFieldsWithEmptyLists } from '../../earlier-releases/stored-plans.ts';
+import { upgradeStoredPlan } from '../../earlier-releases/stored-plans.ts';
 import { generatedFileNames, runbookName } from '../../emit/output-files.ts';
 import { planPageName } from '../../emit/scripts/plan-page.ts';
 import { type Plan, planFormat } from '../../plan/plan.ts';
@@ -92,6 +92,6 @@ function parsePlan(text: string): Pick<OutputDirectory, 'plan' | 'planProblem'> 
   const isList = (list: unknown) => Array.isArray(list) && list.every((element) => element instanceof Object);
   const hasLists = names.split(' ').every((name) => isList(plan[name as keyof Plan]));
   return hasLists && typeof plan.cluster?.origins?.token?.why === 'string'
-    ? { plan: fillMissingFieldsWithEmptyLists(plan) }
+    ? { plan: upgradeStoredPlan(plan) }
     : { planProblem: 'parts of it are missing' };
 }

@@ -1,6 +1,4 @@
-import { toAgentNameInPlanId } from '../../earlier-releases/agent-names.ts';
 import { type Plan, type PlanBody, planFormat, type Resource } from '../../plan/plan.ts';
-import { isPartOfServiceReadiness } from '../../plan/ready-service.ts';
 import { isPartOfLinkWait } from '../../plan/returning-link.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
 import { computeShortHash } from '../../text/short-hash.ts';
@@ -23,6 +21,10 @@ export function finalizeMigrationPlan(
   return { format: planFormat, planId: choosePlanId(draftPlan, earlierPlan), ...draftPlan, commands };
 }
 
+/** Both check agents count under one name. The IDs of running clusters depend on that. */
+const toAgentNameInPlanId = (agent: string): string =>
+  agent === 'ocf:kp2pcm:track-script' ? 'ocf:kp2pcm:track' : agent;
+
 /** Computes the plan ID as a hash of what a rollback depends on: the nodes, resources, VIPs and load balancers. */
 function computePlanId({ nodes, resources, instances, balancers, cluster }: PlanBody): string {
   const kindOf = (resource: Resource) =>
@@ -33,7 +35,7 @@ function computePlanId({ nodes, resources, instances, balancers, cluster }: Plan
       // Each rollback.sh removes the wait for a returning link with the rest of the CIB that migrate.sh has recorded.
       // So the scripts of a release without that wait keep working.
       resources
-        .filter((resource) => !isPartOfLinkWait(resource) && !isPartOfServiceReadiness(resource))
+        .filter((resource) => !isPartOfLinkWait(resource))
         .map((resource) => [resource.id, kindOf(resource)]),
       instances.map(({ group, addresses }) => [group, addresses]),
       balancers?.map(({ node, keeper }) => [node, keeper]),
@@ -44,8 +46,8 @@ function computePlanId({ nodes, resources, instances, balancers, cluster }: Plan
 }
 
 /**
- * Returns the ID of a plan. Up to 0.3.0, the ID of a load balancer also covered the line numbers of its virtual servers.
- * Such a plan keeps its earlier ID, because the scripts refuse to work on a cluster that runs a plan with another ID.
+ * Returns the ID of a plan. The ID of a stored load balancer may also cover the line numbers of its virtual servers.
+ * Such a plan keeps its ID, because the scripts refuse to work on a cluster that runs a plan with another ID.
  */
 function choosePlanId(plan: PlanBody, earlierPlan: Plan | undefined): string {
   const planId = computePlanId(plan);

@@ -32,7 +32,7 @@ import { collectValuesForTakeover } from './takeover.ts';
 
 /**
  * Returns the directory on the nodes in which the `--plain` scripts keep their state files.
- * Keep the path and the files in it as in kp2pcm 0.2.0, because migrate.sh reads them when it updates a cluster.
+ * Keep the path and the files in it as they are, because migrate.sh reads them when it updates a cluster.
  */
 export function getStateDirectoryPath({ planId }: Plan): string {
   return `/var/lib/kp2pcm/${planId}`;

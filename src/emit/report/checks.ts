@@ -1,6 +1,5 @@
 import { getOwnProperty } from '../../../grammar/source/own-property.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
-import { didAgentUseWatcherDaemonInOldReleases } from '../../earlier-releases/stored-plans.ts';
 import { runsStandbyCommand } from '../../keepalived/scripts/line-edits.ts';
 import { hideFalseUser } from '../../keepalived/shown-arguments.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
@@ -93,7 +92,7 @@ function describeCheckTiming({ agent, operations, attributes }: Primitive): stri
   const monitor = operations.find(({ name }) => name === 'monitor');
   const formatThreshold = (name: string, times = '1') => (times === '1' ? '' : `, ${name} ${times}`);
   const { interval, command, fall, rise } = attributes;
-  const mayUseWatcher = agent === 'ocf:kp2pcm:track' || didAgentUseWatcherDaemonInOldReleases(agent);
+  const mayUseWatcher = agent === 'ocf:kp2pcm:track';
   // Detect a link check that is driven by events from kp2pcm's watcher daemon. Pacemaker's monitor operation is then
   // only a safety net, which is why it runs as rarely as every 30 s.
   if (mayUseWatcher && command === undefined && monitor?.options['interval'] === '30s')

@@ -14,9 +14,8 @@ import {
 } from './gain-and-cost/situation.ts';
 import { listNotifyCommands } from './notify.ts';
 
-/** Lists the checks that --manage-services would replace. A stored plan can also have ping checks, which now stay. */
-export const listOffers = ({ offers = [] }: Plan): CheckOffer[] =>
-  offers.filter(({ host }) => host === undefined);
+/** Lists the checks that --manage-services would replace. */
+export const listOffers = ({ offers = [] }: Plan): readonly CheckOffer[] => offers;
 
 function runsOnlyPing({ attributes }: Primitive): boolean {
   const argv = attributes['command']?.match(shellWord)?.map(readShellWord);

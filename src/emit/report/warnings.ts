@@ -8,18 +8,13 @@ const fencingCode = 'KP303';
 
 const isStepAboutFencing = ({ title }: ManualStep): boolean => title === 'Decide on fencing';
 
-/** Returns the warnings of a plan. A plan of kp2pcm 0.4.0 or earlier has only the existing problems, without codes. */
-function listWarnings({ warnings, faults = [] }: Plan): readonly PlanWarning[] {
-  return warnings ?? faults.map((fault) => ({ ...fault, code: '', isExisting: true }));
-}
-
 /** Returns the data for the sections "Warnings" and "Accepted warnings" of MIGRATION.md. */
 export function buildWarningSections(plan: Plan) {
   const formatPlaces = createPlaceFormatter(plan);
   const graveCodes = new Set(listRisks(plan).map(({ code }) => code));
   const rank = (warning: PlanWarning): number =>
     graveCodes.has(warning.code) ? -1 : warning.isExisting ? rankDiagnosticBySeverity(warning) : 3;
-  const all = [...listWarnings(plan)].sort((one, other) => rank(one) - rank(other));
+  const all = [...(plan.warnings ?? [])].sort((one, other) => rank(one) - rank(other));
   const describe = ({ code, summary, from, notes = [], isExisting }: PlanWarning) => ({
     label: isExisting ? 'Existing problem' : 'Warning',
     summary: turnQuestionIntoStatement(summary),
@@ -64,7 +59,7 @@ function suggestGeneralRemedy(code: string): string {
  * warning refers to it, and the decision on fencing is part of its warning.
  */
 export function removeWarningsFromSteps(plan: Plan): ManualStep[] {
-  const warnings = listWarnings(plan);
+  const { warnings = [] } = plan;
   const hasFencingWarning = warnings.some(({ code }) => code === fencingCode);
   const open = warnings.filter(({ accepted, detail }) => accepted === undefined && detail !== undefined);
   const byPlace = groupByKey(

@@ -4,7 +4,7 @@ import { createNodeNameFormatter, quoteWord } from '../commands/words.ts';
 
 /**
  * Returns the shell function print_assumed_settings, which migrate.sh compares with keepalived.conf on each node.
- * Returns '' for a plan of an earlier release, which has no such settings.
+ * Returns '' for a stored plan without such settings.
  */
 export function renderAssumedSettingsFunction({ assumedSettings = [], nodes }: Plan): string {
   if (assumedSettings.length === 0) return '';

@@ -38,7 +38,7 @@ export function checksumsFile(artefacts: readonly Artefact[], commandLine?: read
   const words =
     commandLine === undefined ? '' : ` ${formatTerminalSafeJson(commandLine).replace(/\n */g, '')}`;
   const sums = artefacts.map(({ name, text }) => `${computeSha256(text)}  ${name}\n`);
-  // Do not add anything to the first line of kp2pcm.sha256, because kp2pcm 0.2.0 must still be able to parse it.
+  // Do not add anything to the first line of kp2pcm.sha256, because its format is fixed.
   return `# kp2pcm ${thisBuild.version}${words}\n# script code ${thisBuild.scriptCode}\n${sums.join('')}`;
 }
 

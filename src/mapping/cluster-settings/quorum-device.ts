@@ -254,7 +254,7 @@ function reportPolicyThatDefeatsDevice(context: RuleContext): Diagnostic[] {
   ];
 }
 
-/** Warns if the user has copied the advised command unchanged. That is no error, because 0.6.0 accepted the name. */
+/** Warns if the user has copied the advised command unchanged. That is no error, because stored files may have the name. */
 const warnOfPlaceholderHost = (at: Span | undefined): Diagnostic =>
   report(quorumDeviceFindings.placeholderHost, {
     summary: `the quorum device is named ${thirdMachine}, which is only a placeholder`,

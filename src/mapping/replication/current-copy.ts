@@ -4,7 +4,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import type { ReplicatedResource } from '../../companion/replicated.ts';
 import type { Origin } from '../../plan/plan.ts';
-import { restartRule } from '../../plan/restarted-redis.ts';
 import {
   buildOperationsThatIgnoreFailures,
   type Contribution,
@@ -37,7 +36,7 @@ export function promoteOnlyCurrentCopy(
     })),
     origin: {
       ...origin,
-      why: `sets ${attribute} to current on the primary, and on each replica that lacks less than ${maxLagS} s of writes${resource.agent.value.endsWith(':redis') ? restartRule : ''}`,
+      why: `sets ${attribute} to current on the primary, and on each replica that lacks less than ${maxLagS} s of writes${resource.agent.value.endsWith(':redis') ? '; a restart makes a copy old' : ''}`,
     },
   });
   const clone = createCloneLimitedToNodes(guard, nodes, cluster, (node) => `${node} has no copy of ${id}`);

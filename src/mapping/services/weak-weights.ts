@@ -1,5 +1,3 @@
-// kp2pcm 0.8.0 moved the VIPs away from a failed service whatever its weight. These messages do not depend on an earlier
-// plan, because a script that was printed to standard output updates a cluster too.
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { reportChecksThatNeverCauseFailover } from '../../cluster/election-groups.ts';
 import type { FailoverCluster } from '../../cluster/failover-cluster.ts';
@@ -23,13 +21,19 @@ export function warnOfWeakWeights(
   elections: readonly ElectionGroup[],
   toPacemakerModel: (group: ElectionGroup) => ElectionGroup,
 ): Diagnostic[] {
+  const reported = new Set<string>();
   const ofChecks = reportChecksThatNeverCauseFailover(
     cluster,
     elections,
     toPacemakerModel,
-    (election, check) => describeWeakCheckOfService(plan, election, check),
+    (election, check) => {
+      const name = nameServiceOfWeakCheck(plan, election, check);
+      if (name === undefined) return undefined;
+      reported.add(name);
+      return 'They stay after the migration too.';
+    },
   );
-  return [...ofChecks, ...warnOfServicesThatMoveNothing(plan, ofChecks)];
+  return [...ofChecks, ...warnOfServicesThatMoveNothing(plan, reported)];
 }
 
 const maxWeight = 253;
@@ -37,11 +41,10 @@ const maxWeight = 253;
 const wasFollowedByVips = ({ kind, resource }: SingleFailure): boolean =>
   kind === 'needed service' || resource.origin.rule === 'managed-service';
 
-const describeLostFailover = (group: string, service: string): string =>
-  `A cluster of kp2pcm 0.8.0 moves ${group} when ${service} fails, and loses that failover with this plan.`;
+const nameServiceOfGroup = (group: string, service: string): string => `${group} ${service}`;
 
-/** Returns the end of the warning about a check without an effect (KP390), if the cluster runs its service. */
-function describeWeakCheckOfService(
+/** Names the service of a check without an effect (KP390), if the cluster runs that service. */
+function nameServiceOfWeakCheck(
   plan: Plan,
   election: ElectionGroup,
   check: TrackedObject,
@@ -55,14 +58,11 @@ function describeWeakCheckOfService(
       one.resource.origin.from.some((place) => lines.has(formatFileAndLine(place))) &&
       listStandings(plan, instance).some((standing) => !movesGroup(one, standing)),
   );
-  return (
-    failure &&
-    `They stay after the migration too. ${describeLostFailover(instance.group, failure.resource.id)}`
-  );
+  return failure && nameServiceOfGroup(instance.group, failure.resource.id);
 }
 
-/** @param ofChecks The warnings about checks without an effect. Their remedy suits all services without `needed-by`. */
-function warnOfServicesThatMoveNothing(plan: Plan, ofChecks: readonly Diagnostic[]): Diagnostic[] {
+/** @param reported The services whose check has a warning. Its remedy suits all services without `needed-by`. */
+function warnOfServicesThatMoveNothing(plan: Plan, reported: ReadonlySet<string>): Diagnostic[] {
   return plan.instances.flatMap((instance) =>
     listFailuresOfServices(plan, instance)
       .filter(wasFollowedByVips)
@@ -70,9 +70,8 @@ function warnOfServicesThatMoveNothing(plan: Plan, ofChecks: readonly Diagnostic
         const stuck = listStandings(plan, instance).filter((standing) => !movesGroup(failure, standing));
         const [first] = stuck;
         const { id, origin } = failure.resource;
-        const loss = describeLostFailover(instance.group, id);
         const isReported =
-          failure.kind === 'checked service' && ofChecks.some(({ detail }) => detail?.endsWith(loss));
+          failure.kind === 'checked service' && reported.has(nameServiceOfGroup(instance.group, id));
         if (!first || isReported) return [];
         const { active, next, lead, isLastPair } = first;
         const why = instance.preempts
@@ -80,7 +79,7 @@ function warnOfServicesThatMoveNothing(plan: Plan, ofChecks: readonly Diagnostic
           : 'Because of nopreempt, no weight moves the VIPs.';
         return report(clusterFindings.serviceMovesNothing, {
           summary: `${instance.group} stays on ${active} when ${id} cannot run there${isLastPair ? ` and only ${next} is left` : ''}`,
-          detail: `${why} ${loss}`,
+          detail: why,
           at: convertLineAndColumnToRange(origin.from[0]),
           help: describeRemedy(failure, instance.group, stuck),
         });

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { RiskKind } from '../../../src/emit/report/gain-and-cost/risk-kinds.ts';
 import type { Risk } from '../../../src/emit/report/gain-and-cost/risks.ts';
-import { judgePlan, judgeRisks } from '../../../src/emit/report/gain-and-cost/verdict.ts';
+import { judgeRisks } from '../../../src/emit/report/gain-and-cost/verdict.ts';
+import { judgePlan } from '../../../src/index.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';

@@ -8,7 +8,7 @@ const maxNamedScripts = 10;
 
 /** Returns the sentences that say why a verdict is provisional, or undefined if kp2pcm has seen all its input. */
 export function explainProvisionalVerdict(plan: Plan): string | undefined {
-  if (lacksFactsForVerdict(plan))
+  if (plan.unrecorded)
     return 'An earlier release wrote this plan, and did not record all that the verdict needs. Run kp2pcm regenerate.';
   const unseen = nameUnseenInput(plan);
   if (unseen === '') return undefined;
@@ -30,9 +30,4 @@ export function nameUnseenInput(plan: Plan): string {
     ...(assumed.length > 0 ? [`the configuration of ${assumed.join(', ')}`] : []),
   ];
   return escapeToSingleLine(joinWithAnd(unseen));
-}
-
-/** kp2pcm 0.5.0 did not record which scripts it had read, and earlier releases did not record their warnings. */
-function lacksFactsForVerdict({ unreadScripts, scripts, warnings }: Plan): boolean {
-  return unreadScripts === undefined && (scripts !== undefined || warnings === undefined);
 }

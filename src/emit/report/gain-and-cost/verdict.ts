@@ -35,7 +35,7 @@ export interface Verdict {
   }[];
 }
 
-/** Returns the verdict on a plan, which an earlier release may have stored. */
+/** Returns the verdict on a plan. */
 export function judgePlan(plan: Plan): Verdict {
   const risks = listRisks(plan);
   // No further file can change the verdict "stay".

@@ -56,7 +56,7 @@ export function createClonesOfCheckedServices(
     if (runsOtherWorkloads(unit) && !check.isDeclared && !earlierAgents?.includes(`systemd:${unit}`))
       return 'workloads';
     if (check.tracked.some(({ effects }) => effects.some(({ reverse }) => reverse))) return 'reverse';
-    // kp2pcm 0.8.0 and earlier needed one weight for all nodes, and an upgrade alone adds no service.
+    // A stored plan may have kept a check with different weights, and an upgrade alone adds no service.
     const isNew = keepsEarlierServices && !earlierAgents?.includes(`systemd:${unit}`);
     return isNew && !check.tracked.every(hasSameWeightOnAllNodes) ? 'weights' : undefined;
   };

@@ -1,4 +1,4 @@
-// kp2pcm 0.6.0 and earlier did not look for services in check scripts. With the same files and options, today's rules
+// A stored plan may run a check script whose service kp2pcm did not recognise. With the same files and options, today's rules
 // would hand such a service to Pacemaker. An output directory of those releases keeps its resources instead.
 
 import { ElementIds } from '../../../plan/element-ids.ts';
@@ -26,9 +26,7 @@ export function considerEarlierPlan(
 /** A stored plan may have been edited or damaged. */
 function listAgentsOfEarlierPlan(earlierPlan: Plan | undefined): string[] {
   return (earlierPlan?.resources ?? []).flatMap((resource) =>
-    resource.kind === 'primitive' && typeof resource.agent === 'string'
-      ? resource.agent.replace(/\.service$/, '')
-      : [],
+    resource.kind === 'primitive' && typeof resource.agent === 'string' ? resource.agent : [],
   );
 }
 

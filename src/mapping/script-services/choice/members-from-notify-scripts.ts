@@ -179,7 +179,7 @@ export function replaceNotifyScriptsWithResources(
       return { group: group.id, nodes: isOnAll ? nodes : [...nodes, []] };
     }),
   );
-  // kp2pcm 0.7.0 and earlier found no service in a file, and an upgrade alone changes no resource.
+  // A stored plan may have kept a script file that runs a service, and an upgrade alone changes no resource.
   const mayReplace = ({ unit }: CallInState) =>
     !keepsEarlierServices || earlierAgents?.includes(`systemd:${unit}`);
   const controlled = findServicesControlledByNotifyScripts(owners, taken, earlierAgents, (script) =>

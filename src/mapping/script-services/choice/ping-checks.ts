@@ -1,6 +1,5 @@
-// Up to 0.9.1, --manage-services replaced a ping check with ocf:pacemaker:ping. That agent writes 1 for success, and a
-// script's agent writes 1 for a failure. With the old names, an update would read the old result as a failure, and
-// stop the VIPs. So with this option, a ping check has names that no earlier release has used.
+// With --manage-services, the resource and the attribute of a ping check have a suffix. Running clusters have these names,
+// and their plan IDs depend on them.
 
 import { attributePrefixes, type ElementIds } from '../../../plan/element-ids.ts';
 import type { Primitive } from '../../../plan/plan.ts';

@@ -54,7 +54,7 @@ export const scriptFindings = defineMessageTypes({
     on a node in standby, and systemd no longer starts it at boot. The node may then lose its logins,
     its network or its firewall. Leave the unit to systemd, and let a check test it.`,
   checkIsHeldBack: `KP574 note: an output directory of an earlier release keeps its check
-    kp2pcm 0.6.0 and earlier did not look for services in check scripts. An upgrade alone changes no resource,
+    That release did not look for services in check scripts. An upgrade alone changes no resource,
     so the cluster goes on running the script. Add --upgrade-services once to let the cluster run the service,
     and review the difference with kp2pcm diff.`,
 });
