@@ -6,7 +6,7 @@ import { waitForReaction } from './cluster-rest.ts';
 import { type NodeName, peerOf, run, runOnBoth } from './data-nodes.ts';
 import type { DataPair } from './data-pair.ts';
 import { addMissingKeys, query } from './databases.ts';
-import { otherRelease, readManualBlock } from './manual.ts';
+import { readManualBlock } from './manual.ts';
 import { checkCommand, waitUntilProtected } from './pacemaker-events.ts';
 import { serverFaults } from './server-faults.ts';
 
@@ -16,9 +16,7 @@ const redisConfig = '/etc/redis/redis.conf';
 /** Each monitor runs at least once in this time. */
 const monitorsMs = 9000;
 
-/** The manuals of earlier releases lack this command. */
-const readReloadCommand = (): string =>
-  otherRelease ? 'pg_ctlcluster 15 main reload' : readManualBlock('database.md', 'Reload PostgreSQL', 'sh');
+const readReloadCommand = (): string => readManualBlock('database.md', 'Reload PostgreSQL', 'sh');
 
 const waitForGoodCheck = (pair: DataPair, node: NodeName): Promise<void> =>
   pair.waitOn(node, `${checkCommand} --brief`, 60);
@@ -89,7 +87,7 @@ export const administration = {
     const replica = peerOf(primary);
     // The delay below applies to each key, and an earlier round without persistence may have lost the keys.
     await run(pair.nodes, primary, addMissingKeys);
-    // The old file must load before the server answers anything. Otherwise 0.8.0 distrusts it for another reason.
+    // The old file must load before the server answers anything.
     await run(pair.nodes, replica, 'redis-cli bgrewriteaof; sleep 2');
     await putOnStandby(pair, replica);
     await run(

@@ -9,7 +9,7 @@ const crash = ['The server process crashes', failedCheck];
 
 /**
  * For each event that may stop the writes, the rows of MIGRATION.md that can announce it. The first row that exists
- * counts. Up to 0.6.0, a report had no rows for the server's own faults, which were then only a failed check.
+ * counts.
  */
 const rowsByEvent: Partial<Record<EventName, readonly string[]>> = {
   move: [stop],

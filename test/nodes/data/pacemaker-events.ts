@@ -8,7 +8,6 @@ import {
   peerOf,
   run,
   runOnBoth,
-  succeeds,
   unblockReplication,
 } from './data-nodes.ts';
 import { type DataPair, holdsVip, type Outcome } from './data-pair.ts';
@@ -269,18 +268,13 @@ export async function updateAndRollBack(pair: DataPair): Promise<void> {
   await pair.expectHealthyPair('db1');
   await refuseOldReplica(pair, 'db1');
   await waitUntilProtected(pair, 'db1');
-  const knowsAgents = await succeeds(
-    pair.nodes,
-    'db1',
-    `grep -E 'ocf:kp2pcm:(pgsqlms|redis)' ${directory}/rollback.sh`,
-  );
   const output = await runWithoutInterruption(
     pair,
     'Pacemaker: archived rollback.sh',
     'rollback.sh --yes 2>&1; echo "exit $?"',
   );
-  if (knowsAgents && output.endsWith('exit 0\n')) return expectKeepalived(pair);
-  // An archived script that does not know the agents of this release must name the current one, and change nothing.
+  if (output.endsWith('exit 0\n')) return expectKeepalived(pair);
+  // An archived script with another plan ID must name the current one, and change nothing.
   assert.match(output, /\/scripts\/rollback\.sh[\s\S]*exit 1\n$/);
   await rollBack(pair, '/root/update');
 }

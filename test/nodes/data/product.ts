@@ -54,7 +54,7 @@ export interface Product {
     readonly needDiskSpace?: string;
     /** Succeeds while a running server has a full disk that will need the repair of the manual. */
     readonly needsDiskRepair?: string;
-    /** Reads that repair only when it is needed, because the manuals of earlier releases lack it. */
+    /** Reads that repair only when it is needed. */
     readDiskRepair?(): string;
   };
   afterRollback?(nodes: DataNodes): Promise<void>;

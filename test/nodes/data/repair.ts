@@ -36,8 +36,7 @@ async function restorePrimary(pair: DataPair, last: NodeName, situation: Situati
   const { stdout } = await nodes.tryRun(last, checkCommand);
   const [, command] = /run: (.*--update accepted.*)/.exec(stdout) ?? [];
   assert.ok(command, `there is no primary, and check.sh has no command for that:\n${stdout}`);
-  // Up to 0.8.0, the command left the choice of the node to the reader.
-  await run(nodes, last, command.replaceAll(/\bNODE\b/g, last));
+  await run(nodes, last, command);
   await pair.waitForWrites();
   return [command];
 }

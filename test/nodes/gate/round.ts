@@ -16,7 +16,7 @@ import { Pair } from './pair.ts';
 import { playEvent, waitForCheckScript, waitForRecovery, waitUntilFaultless } from './play-event.ts';
 import { translateForm } from './scripts.ts';
 import { delayKeepalived, listLeftStateFiles, parseEventStep, playSteps } from './steps.ts';
-import { prepareUpdate, rollBackWithArchivedScript } from './update-steps.ts';
+import { isPlain, prepareUpdate, rollBackWithArchivedScript } from './update-steps.ts';
 
 /** The witness keeps Keepalived. */
 interface Pairs {
@@ -91,6 +91,7 @@ async function playStep(step: string, pairs: Pairs, release?: string): Promise<s
   const { witness, tested } = pairs;
   if (step === 'update') await copyOutputToNode(tested.cluster, 'lb1', translateForm(tested.form));
   if (step === 'regenerate') await prepareUpdate(tested, release);
+  if (step === 'regenerate' && isPlain(tested.form)) return [];
   if (['migrate', 'update', 'regenerate'].includes(step)) return migrate(pairs);
   if (step === 'archived-rollback')
     return rollBackWithArchivedScript(tested, async (run) => [

@@ -3,15 +3,20 @@ import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
 import { copyOutputToNode } from '../harness/bundle.ts';
 import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { printLine } from '../prove/watch.ts';
+import type { Form } from './forms.ts';
 import type { Pair } from './pair.ts';
 import { regenerateForm } from './scripts.ts';
 
 const storedScript = '/var/lib/kp2pcm/cluster/scripts/rollback.sh';
 const archive = '/root/archive';
 
+/** A plain migrate.sh cannot update a cluster. The regenerated one migrates again after the rollback. */
+export const isPlain = ({ options }: Form): boolean => options.includes('--plain');
+
 /** Archives the rollback.sh of the cluster alone in a directory, and gives lb1 the scripts of the installed package. */
 export async function prepareUpdate({ cluster, form }: Pair, release?: string): Promise<void> {
-  await cluster.run('lb2', `install -D ${storedScript} ${archive}/rollback.sh`);
+  const script = isPlain(form) ? '/var/lib/kp2pcm/*/rollback.sh' : storedScript;
+  await cluster.run('lb2', `install -D ${script} ${archive}/rollback.sh`);
   await copyOutputToNode(cluster, 'lb1', regenerateForm(form, release));
 }
 
@@ -25,6 +30,7 @@ export async function rollBackWithArchivedScript(
   judgeRollback: (run: () => Promise<CommandResult>) => Promise<string[]>,
 ): Promise<string[]> {
   const { cluster } = pair;
+  if (isPlain(pair.form)) return judgeRollback(() => pair.runScript('lb2', `bash ${archive}/rollback.sh`));
   const run = () => pair.runScript('lb2', `cd ${archive}; bash rollback.sh --yes`);
   const readPlanId = (path: string): Promise<string> => cluster.run('lb2', `grep ^PLAN_ID= ${path}`);
   if ((await readPlanId(`${archive}/rollback.sh`)) !== (await readPlanId(storedScript))) {

@@ -65,7 +65,7 @@ describe.skipIf(!canRunClusterTests()).each(['standard', 'fast'] as const)(
 
     it('run a background process only if the profile is fast, as kp2pcm-watcher.service', async () => {
       const state = await runOnLb1('systemctl is-active kp2pcm-watcher.service');
-      const programs = await runOnLb1("pgrep -cf 'kp2pcm/(watcher.py|track repeat)'");
+      const programs = await runOnLb1("pgrep -cf 'kp2pcm/watcher[.]py'");
       expect([state, programs]).toEqual(agents === 'fast' ? ['active', '1'] : ['inactive', '0']);
     });
 

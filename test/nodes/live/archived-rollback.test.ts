@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
 import {
@@ -7,7 +6,6 @@ import {
   renderKeepalivedConf,
   type Setup,
   startKeepalived,
-  waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
@@ -29,7 +27,6 @@ const buildSetupWithWebVips = (...webVips: readonly string[]): Setup => ({
     },
   ],
 });
-/** The Keepalived configuration from which earlier kp2pcm releases generated the scripts in archived/. */
 const archivedSetup = buildSetupWithWebVips('192.0.2.50/24');
 const earlier = buildSetupWithWebVips('192.0.2.50/24', '192.0.2.51/24');
 const latest = buildSetupWithWebVips('192.0.2.50/24', '192.0.2.52/24');
@@ -71,65 +68,48 @@ describe.skipIf(!canRunClusterTests())('after the cluster was updated, an outdat
     return [configuration, ...answers.map(({ stdout }) => stdout)].join('\n');
   }
 
-  it.each(['0.1.0', '0.2.0'])(
-    'changes nothing and names the current one, in a cluster that kp2pcm %s has migrated',
-    async (release) => {
-      await startKeepalived(cluster, archivedSetup);
-      await cluster.runOnAll('systemctl restart keepalived');
-      await waitForVipsOnPreferredNodes(cluster, archivedSetup);
-      const archive = readFileSync(new URL(`archived/${release}.tar.gz`, import.meta.url), 'base64');
-      await cluster.run(
+  it('changes nothing and names the current one', async () => {
+    await startKeepalived(cluster, archivedSetup);
+    await copyOutputToNode(cluster, 'lb1', generateOutputFiles(archivedSetup, nodes), '/root/old');
+    await runScriptExpectingSuccess('/root/old', 'migrate.sh');
+    for (const [folder, setup] of Object.entries({ earlier, latest, never })) {
+      await copyOutputToNode(
+        cluster,
         'lb1',
-        'mkdir -p /root/old; base64 -d | tar -C /root/old -xz; echo password >/root/old/password',
-        archive,
+        generateOutputFiles(setup, nodes, { agents: 'fast' }),
+        `/root/${folder}`,
       );
-      await runScriptExpectingSuccess('/root/old', 'migrate.sh');
-      for (const [folder, setup] of Object.entries({ earlier, latest, never })) {
-        await copyOutputToNode(
+      if (setup === never) continue;
+      const applyChange = () => runScriptExpectingSuccess(`/root/${folder}`, 'migrate.sh');
+      const keptVips = listSetupVips(archivedSetup);
+      const changeResults = await pingDuring(cluster, folder, keptVips, applyChange);
+      expect(changeResults.map(summarizePings)).toEqual(buildExpectedPingSummaries(archivedSetup));
+    }
+    for (const node of nodes)
+      await cluster.writeFile(node, '/etc/keepalived/keepalived.conf', renderKeepalivedConf(latest, node));
+    const pingResults = await pingDuring(cluster, 'rollbacks', listSetupVips(latest), async () => {
+      const before = await snapshotClusterState();
+      let suggestedCommand = '';
+      for (const folder of ['old', 'earlier', 'never']) {
+        const { status, stdout } = await runScriptInDirectory(
           cluster,
           'lb1',
-          generateOutputFiles(setup, nodes, { agents: 'fast' }),
           `/root/${folder}`,
+          'rollback.sh',
         );
-        if (setup === never) continue;
-        // Run the current migrate.sh, which also replaces the resource agents that the earlier release installed.
-        const applyChange = () => runScriptExpectingSuccess(`/root/${folder}`, 'migrate.sh');
-        const keptVips = listSetupVips(archivedSetup);
-        const changeResults = await pingDuring(cluster, `${folder} after ${release}`, keptVips, applyChange);
-        expect(changeResults.map(summarizePings)).toEqual(buildExpectedPingSummaries(archivedSetup));
+        expect.soft(status, `${folder}: ${stdout}`).not.toBe(0);
+        expect.soft(await snapshotClusterState(), `${folder}: ${stdout}`).toBe(before);
+        suggestedCommand = /KP_WORK_DIR=\S+ bash \S+\/rollback\.sh/.exec(stdout)?.[0] ?? '';
+        expect.soft(suggestedCommand, `${folder}: ${stdout}`).not.toBe('');
       }
-      for (const node of nodes)
-        await cluster.writeFile(node, '/etc/keepalived/keepalived.conf', renderKeepalivedConf(latest, node));
-      const pingResults = await pingDuring(
-        cluster,
-        `rollbacks after ${release}`,
-        listSetupVips(latest),
-        async () => {
-          const before = await snapshotClusterState();
-          let suggestedCommand = '';
-          for (const folder of ['old', 'earlier', 'never']) {
-            const { status, stdout } = await runScriptInDirectory(
-              cluster,
-              'lb1',
-              `/root/${folder}`,
-              'rollback.sh',
-            );
-            expect.soft(status, `${folder}: ${stdout}`).not.toBe(0);
-            expect.soft(await snapshotClusterState(), `${folder}: ${stdout}`).toBe(before);
-            suggestedCommand = /KP_WORK_DIR=\S+ bash \S+\/rollback\.sh/.exec(stdout)?.[0] ?? '';
-            expect.soft(suggestedCommand, `${folder}: ${stdout}`).not.toBe('');
-          }
-          const { status, stdout } = await cluster.tryRun('lb1', `${suggestedCommand} --yes 2>&1`);
-          expect(status, stdout).toBe(0);
-        },
-      );
-      expect(pingResults.map(summarizePings)).toEqual(buildExpectedPingSummaries(latest));
-      for (const node of nodes) {
-        const { stdout } = await cluster.tryRun(node, 'systemctl is-active keepalived pacemaker');
-        expect(stdout).toBe('active\ninactive\n');
-      }
-      // The timeout below is long, because the test runs one migration, two configuration changes and four rollbacks.
-    },
-    1_800_000,
-  );
+      const { status, stdout } = await cluster.tryRun('lb1', `${suggestedCommand} --yes 2>&1`);
+      expect(status, stdout).toBe(0);
+    });
+    expect(pingResults.map(summarizePings)).toEqual(buildExpectedPingSummaries(latest));
+    for (const node of nodes) {
+      const { stdout } = await cluster.tryRun(node, 'systemctl is-active keepalived pacemaker');
+      expect(stdout).toBe('active\ninactive\n');
+    }
+    // The timeout below is long, because the test runs one migration, two configuration changes and four rollbacks.
+  }, 1_800_000);
 });

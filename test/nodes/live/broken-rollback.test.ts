@@ -10,8 +10,8 @@ import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { pingDuring } from '../harness/watched.ts';
 import { clusterPassword, Workstation } from '../harness/workstation.ts';
 import { printLine } from '../prove/watch.ts';
-import { setup } from './archived/active-active-setup.ts';
 import { pair, vipOfLb1, vipOfLb2 } from './device-pair.ts';
+import { setup } from './setups/active-active-setup.ts';
 
 const rollback = ['run', 'migration/rollback.sh'];
 const continued = 'This run continues a rollback that was interrupted. Still to do:';

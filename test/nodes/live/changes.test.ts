@@ -120,9 +120,9 @@ describe.skipIf(!canRunClusterTests()).each([
     cluster = await LiveCluster.boot(`test-${process.pid}`, ['lb1', 'lb2', ...others, joining]);
     await startKeepalived(cluster, setup, ['lb1', 'lb2', ...others]);
     await cluster.run(joining, 'systemctl disable keepalived.service 2>/dev/null');
-    // Start with one resource for each VIP, as earlier kp2pcm releases did. The first configuration change then also
+    // Start with one resource for each VIP. The first configuration change then also
     // tests the conversion to resources that support live migration.
-    await generateAndUploadScripts(setup, { addresses: 'single' });
+    await generateAndUploadScripts(setup, { agents: 'standard' });
     await runGeneratedScript('migrate.sh');
   });
   afterAll(() => cluster?.destroy());

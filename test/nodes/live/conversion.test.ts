@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProfile } from '../../../src/plan/plan.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
@@ -17,7 +16,6 @@ import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watch
 const nodes = ['lb1', 'lb2'];
 const destination = '198.51.100.0/24';
 
-/** The Keepalived configuration from which an earlier kp2pcm version generated the scripts in archived/. */
 const setup: Setup = {
   instances: [
     {
@@ -33,15 +31,12 @@ const setup: Setup = {
 
 const agentDirectory = '/usr/lib/ocf/resource.d/kp2pcm';
 
-describe.skipIf(!canRunClusterTests())('a cluster from a kp2pcm version without profiles', () => {
+describe.skipIf(!canRunClusterTests())('a cluster of the fast profile', () => {
   let cluster: LiveCluster;
 
   beforeAll(async () => {
     cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
     await startKeepalived(cluster, setup);
-    const archive = readFileSync(new URL('archived/13e1c686.tar.gz', import.meta.url), 'base64');
-    const unpack = 'mkdir -p /root/old; base64 -d | tar -C /root/old -xz; echo password >/root/old/password';
-    await cluster.run('lb1', unpack, archive);
     for (const agents of ['standard', 'fast'] as const)
       await copyOutputToNode(
         cluster,
@@ -66,7 +61,7 @@ describe.skipIf(!canRunClusterTests())('a cluster from a kp2pcm version without 
     return output;
   }
 
-  const migrateFromFolder = (folder: AgentProfile | 'old') =>
+  const migrateFromFolder = (folder: AgentProfile) =>
     runExpectingNoPingLoss(
       `to ${folder}`,
       withLog(`cd /root/${folder} && bash migrate.sh --yes --password-file password`),
@@ -106,12 +101,8 @@ describe.skipIf(!canRunClusterTests())('a cluster from a kp2pcm version without 
     await cluster.run('lb1', 'crm_resource --wait');
   }
 
-  it('gets the current agent names of the fast profile, and keeps its cluster name', async () => {
-    await migrateFromFolder('old');
-    await expectInstalledAgents('IPaddr2', 'route', 'track');
-    const output = await migrateFromFolder('fast');
-    expect(output).toContain('The cluster keeps its name, keepalived,');
-    expect(output).not.toContain('--agents');
+  it('moves its VIPs and its route, and loses its agents with the cluster', async () => {
+    await migrateFromFolder('fast');
     await expectInstalledAgents('ip-route', 'track', 'vip');
     await moveVipsToLb2AndBack();
     const { status, stdout } = await cluster.tryRun(
@@ -122,8 +113,8 @@ describe.skipIf(!canRunClusterTests())('a cluster from a kp2pcm version without 
     await expectInstalledAgents();
   });
 
-  it('is converted to the standard profile and back, and its old rollback.sh names the current one', async () => {
-    await migrateFromFolder('old');
+  it('is converted to the standard profile and back, and an outdated rollback.sh names the current one', async () => {
+    await migrateFromFolder('fast');
     const toStandard = await migrateFromFolder('standard');
     expect(toStandard).toContain('kp2pcm --agents fast');
     expect(toStandard).not.toMatch(/ \+ .*pcs.* --force(?! transition-delay=100ms$)/m);
@@ -135,7 +126,7 @@ describe.skipIf(!canRunClusterTests())('a cluster from a kp2pcm version without 
     await expectInstalledAgents('ip-route', 'track', 'vip');
     await moveVipsToLb2AndBack();
 
-    const refusedRun = await runScriptInDirectory(cluster, 'lb1', '/root/old', 'rollback.sh');
+    const refusedRun = await runScriptInDirectory(cluster, 'lb1', '/root/standard', 'rollback.sh');
     expect(refusedRun.status, refusedRun.stdout).toBe(1);
     expect(await runOnEachNode('systemctl is-active keepalived pacemaker')).toEqual(
       nodes.map(() => 'inactive\nactive\n'),

@@ -7,7 +7,7 @@ import { startKeepalived, waitForVipsOnPreferredNodes } from '../harness/keepali
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
 import { printLine } from '../prove/watch.ts';
-import { optionsByDirectory, setup } from './archived/active-active-setup.ts';
+import { optionsByDirectory, setup } from './setups/active-active-setup.ts';
 
 export const pair = ['lb1', 'lb2'];
 export const [vipOfLb1, vipOfLb2] = ['192.0.2.50', '192.0.2.51'];
@@ -35,18 +35,15 @@ export class DevicePair {
     return new DevicePair(await LiveCluster.boot(`${name}-${process.pid}`, [...pair, 'lb3']));
   }
 
-  /** Migrates the pair. In either case, the scripts of this build are in /root/new on lb1 afterwards. */
-  async migrate(directory: keyof typeof optionsByDirectory, release: '0.4.0' | 'this build'): Promise<void> {
+  /** Migrates the pair. The scripts are in /root/new on lb1 afterwards. */
+  async migrate(directory: keyof typeof optionsByDirectory): Promise<void> {
     const { cluster } = this;
     await this.startDevice();
     for (const node of pair) await this.startWebServer(node);
     await startKeepalived(cluster, setup, pair);
     const files = generateOutputFiles(setup, pair, optionsByDirectory[directory]);
     await copyOutputToNode(cluster, 'lb1', files, '/root/new');
-    const archive = readFileSync(new URL('archived/0.4.0-quorum-device.tar.gz', import.meta.url), 'base64');
-    await cluster.run('lb1', 'base64 -d | tar -C /root -xz', archive);
-    const scripts = release === '0.4.0' ? directory : 'new';
-    await this.runOrFail(`bash /root/${scripts}/migrate.sh --yes ${passwordOptions}`);
+    await this.runOrFail(`bash /root/new/migrate.sh --yes ${passwordOptions}`);
   }
 
   async startWebServer(node: string): Promise<void> {

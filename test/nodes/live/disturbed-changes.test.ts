@@ -183,16 +183,15 @@ describe.skipIf(!canRunClusterTests())('an update of a running cluster', () => {
     });
   });
 
-  it('switches between --addresses list and single without a lost ping', async () => {
+  it('switches between the profiles without a lost ping', async () => {
     const next = buildSetup(undefined, { addresses: [`${web}/24`, '192.0.2.57/24', '192.0.2.58/24'] });
-    await expectVipsUnaffected('list, single, list', [web, api], async () => {
-      for (const addresses of ['list', 'single', 'list'] as const)
-        await applyConfigurationChange(next, { addresses });
+    await expectVipsUnaffected('standard, fast', [web, api], async () => {
+      for (const agents of ['standard', 'fast'] as const) await applyConfigurationChange(next, { agents });
     });
   });
 
-  it('with --addresses single is completed by running migrate.sh again after it was killed', async () => {
-    const single = { addresses: 'single' } as const;
+  it('with one resource for each VIP is completed by running migrate.sh again after it was killed', async () => {
+    const single = { agents: 'standard' } as const;
     await applyConfigurationChange(buildSetup(), single);
     await expectVipsUnaffected('killed between the halves', [web, api], async () => {
       await killMigrationMidway(buildSetup('192.0.2.54'), single);

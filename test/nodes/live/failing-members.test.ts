@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProfile } from '../../../src/plan/plan.ts';
 import { parseCompanion } from '../../companion/companion-of.ts';
@@ -8,7 +7,7 @@ import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
 import { printLine } from '../prove/watch.ts';
-import { setup, yaml } from './archived/setup-with-failing-members.ts';
+import { setup, yaml } from './setups/setup-with-failing-members.ts';
 
 const nodes = ['lb1', 'lb2'];
 const [dual, routed, untracked, second] = ['192.0.2.50', '192.0.2.60', '192.0.2.70', '192.0.2.80'];
@@ -140,24 +139,7 @@ describe.skipIf(!canRunClusterTests()).each(['standard', 'fast'] as const)(
       await waitForAllVipsOn('lb1');
     });
 
-    it.runIf(profile === 'standard')(
-      'get their wrappers in a 0.4.0 cluster without an interruption',
-      async () => {
-        const archive = readFileSync(new URL('archived/0.4.0.tar.gz', import.meta.url), 'base64');
-        const unpack =
-          'mkdir -p /root/old; base64 -d | tar -C /root/old -xz; echo password >/root/old/password';
-        await cluster.run('lb1', unpack, archive);
-        await runScript('/root/old', 'migrate.sh');
-        await cluster.run('lb1', 'timeout 900 ip -o monitor address route >/root/changes 2>&1 &');
-        await expectNoInterruption('update', () => migrate(profile));
-        expect(await cluster.run('lb1', 'cat /root/changes')).not.toMatch(/^Deleted/m);
-        const cib = await cluster.run('lb1', 'cibadmin --query --scope configuration');
-        expect(cib.match(/type="retry-\w+"/g)).toHaveLength(4);
-        expect(cib).not.toContain('fail-count');
-      },
-    );
-
-    it.runIf(profile === 'fast')('are migrated', () => migrate(profile));
+    it('are migrated', () => migrate(profile));
 
     it('restart nothing if a route or an IPv6 VIP is only deleted', () =>
       expectNoInterruption('a deleted route and VIP', async () => {

@@ -4,7 +4,6 @@ import { startDhcpAndDns, stopDhcpAndDns } from '../harness/boot-network.ts';
 import { nodeOutputDirectory } from '../harness/bundle.ts';
 import { startKeepalived } from '../harness/keepalived-nodes.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
-import { optionsByDirectory } from './archived/active-active-setup.ts';
 import {
   bootBeforeCarrier,
   pair,
@@ -15,6 +14,7 @@ import {
   waitUntilPairIsWhole,
 } from './booting-pair.ts';
 import { DevicePair } from './device-pair.ts';
+import { optionsByDirectory } from './setups/active-active-setup.ts';
 
 describe.skipIf(!canRunClusterTests())(
   'a pair with a watchdog, and a quorum device that only DNS knows,',

@@ -12,7 +12,6 @@ import { waitUntil } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { clusterPassword, Workstation } from '../harness/workstation.ts';
 import { printLine } from '../prove/watch.ts';
-import { setup as withoutCheck } from './archived/active-active-setup.ts';
 import {
   DevicePair,
   installedScripts,
@@ -21,6 +20,7 @@ import {
   vipOfLb1,
   vipOfLb2,
 } from './device-pair.ts';
+import { setup as withoutCheck } from './setups/active-active-setup.ts';
 
 const checkScript =
   '#!/bin/sh\nif [ -e /run/bad ]; then echo "the backend refuses" >/dev/stderr; exit 2; fi\n';

@@ -1,8 +1,6 @@
-// With KP2PCM_RELEASE, which must be a built 0.8.0, this file tests an update instead of a first migration.
-import { spawnSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { useTemporaryDirectory } from '../../cli/cli-run.ts';
-import { nodeOutputDirectory, runScriptInDirectory } from '../harness/bundle.ts';
+import { nodeOutputDirectory } from '../harness/bundle.ts';
 import {
   buildConfigBlock,
   renderKeepalivedConf,
@@ -13,9 +11,7 @@ import {
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
 import { requireExitStatus, runPlainMigration } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
-import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 
-const release = process.env['KP2PCM_RELEASE'];
 const vip = '192.0.2.50';
 const setup = (node: string): Setup => ({
   lines: [
@@ -103,7 +99,7 @@ describe.skipIf(!canRunClusterTests())('a pair with a `pgrep -f` check', { timeo
   });
   afterAll(() => cluster?.destroy());
 
-  it.skipIf(release)('follows its application after a migration from one file', async () => {
+  it('follows its application after a migration from one file', async () => {
     await translate();
     await expectRefusalAndRepair(migrate);
     requireExitStatus(0, await migrate());
@@ -117,33 +113,11 @@ describe.skipIf(!canRunClusterTests())('a pair with a `pgrep -f` check', { timeo
     );
   });
 
-  it.skipIf(release)('follows its application after a migration with --plain', async () => {
+  it('follows its application after a migration with --plain', async () => {
     const migratePlainly = () => runPlainMigration(cluster, { names: ['lb1', 'lb2'] });
     await translate('--plain');
     await expectRefusalAndRepair(migratePlainly);
     expect(requireExitStatus(0, await migratePlainly())).not.toContain('fails, but the plan');
     await expectVipToFollowApplication();
-  });
-
-  it.runIf(release)('follows its application after an update in the fast profile', async () => {
-    const input = renderKeepalivedConf(setup, 'lb1');
-    const words = [`${release}/dist/kp2pcm.cjs`, '--agents', 'fast', '-'];
-    await upload(spawnSync(process.execPath, words, { input, encoding: 'utf8' }).stdout);
-    requireExitStatus(0, await migrate());
-    await translate('--agents', 'fast');
-    await expectRefusalAndRepair(migrate);
-    await cluster.run('lb1', 'systemctl stop shop');
-    expect
-      .soft(requireExitStatus(1, await migrate()))
-      .toContain('lb1: check-storefront succeeds in the cluster, but');
-    await cluster.run('lb1', `${startApplication}; : >/run/runs-of-notify`);
-    const pings = await pingDuring(cluster, 'the update', [vip], async () =>
-      requireExitStatus(0, await migrate()),
-    );
-    expect.soft(pings.map(summarizePings)).toEqual([buildNoLossSummary(vip, 'lb1')]);
-    expect.soft(await cluster.run('lb1', 'cat /run/runs-of-notify')).toBe('');
-    expect.soft(await cluster.run('lb1', "pgrep -af '[w]atcher.py'")).toMatch(/ run \S+\n$/);
-    await expectVipToFollowApplication();
-    requireExitStatus(0, await runScriptInDirectory(cluster, 'lb1', nodeOutputDirectory, 'rollback.sh'));
   });
 });

@@ -3,7 +3,6 @@ import { renderKeepalivedConf, waitForVipOnNode } from '../harness/keepalived-no
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { withLog } from '../harness/script-log.ts';
 import { pingDuring } from '../harness/watched.ts';
-import { setup } from './archived/active-active-setup.ts';
 import {
   DevicePair,
   installedScripts,
@@ -12,21 +11,21 @@ import {
   vipOfLb1,
   vipOfLb2,
 } from './device-pair.ts';
+import { setup } from './setups/active-active-setup.ts';
 
-describe.skipIf(!canRunClusterTests())('an active/active pair of kp2pcm 0.4.0 with a quorum device', () => {
+describe.skipIf(!canRunClusterTests())('an active/active pair with a quorum device', () => {
   let nodes: DevicePair;
 
   beforeAll(async () => {
     nodes = await DevicePair.boot('device');
-    await nodes.migrate('device', '0.4.0');
+    await nodes.migrate('device');
   });
   afterAll(() => nodes?.cluster.destroy());
 
-  it('gets a tie breaker that is not a node ID, without a failed request', async () => {
-    const readTieBreaker = () => nodes.runOrFail('grep tie_breaker /etc/corosync/corosync.conf', 'lb2');
-    expect(await readTieBreaker()).toContain('tie_breaker: 2');
-    await nodes.expectNoFailedRequest('update', () => nodes.runOrFail('bash /root/new/migrate.sh --yes'));
-    expect(await readTieBreaker()).toContain('tie_breaker: highest');
+  it('has a tie breaker that is not a node ID', async () => {
+    expect(await nodes.runOrFail('grep tie_breaker /etc/corosync/corosync.conf', 'lb2')).toContain(
+      'tie_breaker: highest',
+    );
     // The scripts recognise an old corosync-qnetd by another value in this line.
     expect(await nodes.runOrFail('corosync-qdevice-tool -sv')).toMatch(/^KAP Tie-breaker:\s+Enabled$/m);
   });
@@ -60,7 +59,7 @@ describe.skipIf(!canRunClusterTests())('a newly migrated pair with a quorum devi
 
   beforeAll(async () => {
     nodes = await DevicePair.boot('device-repairs');
-    await nodes.migrate('device', 'this build');
+    await nodes.migrate('device');
   });
   afterAll(() => nodes?.cluster.destroy());
 

@@ -30,7 +30,7 @@ const cases: Readonly<Record<string, Case>> = {
   'a service that replaces notify scripts': { options: '--manage-services --quick', lines: nginxLines },
   'a service that notify scripts start': { options: '--quick', lines: nginxLines },
   'the fast profile': { options: '--agents fast', lines: checkLines, owners: 2 },
-  'a list of addresses': { options: '--addresses list --cluster-name edge --pcs 0.11 --quick' },
+  'a cluster name and a pcs version': { options: '--cluster-name edge --pcs 0.11 --quick' },
   'plain scripts for three nodes, fencing and a service': {
     options: '--plain --manage-services --quick',
     lines: checkLines,

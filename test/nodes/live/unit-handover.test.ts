@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
 import { copyOutputToNode, generateOutputFiles } from '../harness/bundle.ts';
@@ -7,7 +6,7 @@ import { LiveCluster } from '../harness/live-cluster.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { countHttpRequestsDuring } from '../harness/web-servers.ts';
 import { printLine } from '../prove/watch.ts';
-import { setup } from './archived/setup-with-cloned-service.ts';
+import { setup } from './setups/setup-with-cloned-service.ts';
 
 const nodes = ['lb1', 'lb2'];
 const vip = '192.0.2.50';
@@ -46,8 +45,6 @@ describe.skipIf(!canRunClusterTests())(
       await cluster.runOnAll('systemctl daemon-reload; systemctl start nginx');
       await cluster.run('lb1', 'systemctl enable nginx');
       await startKeepalived(cluster, setup);
-      const archive = readFileSync(new URL('archived/0.6.0-services.tar.gz', import.meta.url), 'base64');
-      await cluster.run('lb1', 'base64 -d | tar -C /root -xz', archive);
       for (const [directory, plain] of [
         ['new', false],
         ['plain', true],
@@ -83,9 +80,7 @@ describe.skipIf(!canRunClusterTests())(
       expect((await readOnBoth('DropInPaths')).join()).not.toMatch(/pacemaker|kp2pcm/);
     });
 
-    it('keeps running while a cluster of 0.6.0 gets the new plan, which disables it', async () => {
-      await migrate('0.6.0');
-      expect(await readOnBoth('UnitFileState')).toEqual(['enabled', 'disabled']);
+    it('keeps running while the full migrate.sh disables it', async () => {
       await migrate('new');
       expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'disabled']);
     });

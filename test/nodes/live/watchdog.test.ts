@@ -13,12 +13,12 @@ import {
   vipOfLb2,
 } from './device-pair.ts';
 
-describe.skipIf(!canRunClusterTests())('a pair of kp2pcm 0.4.0 with a watchdog and a quorum device', () => {
+describe.skipIf(!canRunClusterTests())('a pair with a watchdog and a quorum device', () => {
   let nodes: DevicePair;
 
   beforeAll(async () => {
     nodes = await DevicePair.boot('watchdog');
-    await nodes.migrate('watchdog', '0.4.0');
+    await nodes.migrate('watchdog');
   });
   afterAll(() => nodes?.cluster.destroy());
 

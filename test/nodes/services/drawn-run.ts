@@ -147,11 +147,6 @@ try {
   if (options.update) {
     plan = await migration.translate();
     await runUnnoticedScript('migrate.sh');
-    const left = `${await migrated.run('lb1', 'crm_mon -1A')}${await readUnits('DropInPaths')}`;
-    check(
-      !/kp_ready|(zzzz-kp2pcm|kp2pcm-start|\/etc\S*50-pacemaker)\.conf/.test(left),
-      'the update leaves no attribute and no drop-in',
-    );
   }
   // A failure expires this long after it happened, which can be a start that has timed out.
   const mostMs = findLongestTimeoutMs(plan) * 1.5;

@@ -1,8 +1,11 @@
 import { basename } from 'node:path';
 import { listCuts } from '../../nodes/data/sequence.ts';
-import { forms } from '../../nodes/gate/forms.ts';
+import { type Form, forms } from '../../nodes/gate/forms.ts';
+import { closingLvsSteps } from '../../nodes/gate/lvs/round.ts';
 import { drawSteps } from '../../nodes/gate/play-form.ts';
 import { identifyForm } from '../../nodes/gate/scripts.ts';
+import { closingSteps } from '../../nodes/gate/steps.ts';
+import { isPlain } from '../../nodes/gate/update-steps.ts';
 import { runsInCi } from '../../nodes/live/in-ci.ts';
 import { readProjectFiles } from '../../project-files.ts';
 import { rounds } from '../sabotage/table.ts';
@@ -18,22 +21,14 @@ export interface Part {
 const vitest = (file: string): string[] => ['node_modules/.bin/vitest', 'run', '--reporter=verbose', file];
 const tool = (words: string): string[] => ['npm', 'run', '--silent', 'tool', '--', ...words.split(' ')];
 
-/** The commit of kp2pcm 0.8.0, in which a check with `pgrep -f` never failed. */
-const lastReleaseWithVisibleCommands = 'cf3738d1';
-/** The commit of kp2pcm 0.9.0, which hid Pacemaker's drop-in of a managed unit behind its own. */
-const lastReleaseWithHiddenDropIn = 'e22d5701';
-/** The commit of kp2pcm 0.9.1, whose agents could not recover from a killed monitor. It also replaced ping checks. */
-const lastReleaseWithoutRecovery = '5d759954';
-/** The commit of kp2pcm 0.5.0, the first release that made clusters with data. */
-const firstReleaseWithData = '877f7065';
-/** The commit of kp2pcm 0.6.0, the last release that ran databases without a wrapper. */
-const lastReleaseWithoutWrappers = '085739e1';
-/** The commit of kp2pcm 0.7.0. */
-const firstReleaseWithWrappers = '93634f6b';
-/** The commit of kp2pcm 0.8.0, which kept a record of what Redis had saved. */
-const lastReleaseWithProofs = 'cf3738d1';
+/** Runs a command with the last release, which is 1.0.0, in KP2PCM_RELEASE. */
+const withLastRelease = (command: readonly string[]): string[] => [
+  'test/tools/with-release.sh',
+  '1a667cee',
+  ...command,
+];
 
-/** kp2pcm 0.7.0 or 0.9.0 fails each of these rounds of `prove:data`. Each random sequence has further such rounds. */
+/** Each of these rounds of `prove:data` has shown a fault. Each random sequence has further such rounds. */
 const fixedRounds = {
   redis: ['short-stall,ban', 'no-pid-file', 'crash-twice'],
   postgresql: [
@@ -45,9 +40,6 @@ const fixedRounds = {
     'slow-replay,check',
   ],
 };
-
-/** These events of the form `lvs` need the health checker and its check, as an update installs them. */
-const eventsOfChecker = 'stopped-checker started-keepalived empty-table';
 
 const roundsWithQuorumDevice = ['move,switch-restart,kill-primary', 'kill-primary'];
 
@@ -65,32 +57,29 @@ function listTestsWithMoreInputs(files: ReturnType<typeof readProjectFiles>): st
   return [...found].filter((path) => path.endsWith('.test.ts')).sort();
 }
 
+/**
+ * Adds the steps with which the installed package updates a cluster of the last release. After the events, the archived
+ * rollback.sh of that release runs, and a new migration precedes the closing steps.
+ */
+function addUpdate(form: Form, steps: readonly string[]): string[] {
+  const rollBackAndMigrate = ['archived-rollback', 'migrate'];
+  if (isPlain(form)) return ['regenerate', ...rollBackAndMigrate, ...steps];
+  const closing = form.balances ? closingLvsSteps : closingSteps;
+  return ['regenerate', ...steps.slice(0, -closing.length), ...rollBackAndMigrate, ...closing];
+}
+
 function listPartsOfGate(seed: number): Part[] {
   return Object.entries(forms).flatMap(([name, form]) => {
     const gate = `${form.balances ? 'in-kernel ' : ''}gate ${name}`;
     const round = tool(`${gate} --seed ${seed}`);
-    const steps = ['update', ...drawSteps(name, seed)].join(' ');
-    const afterUpdate = [
-      'test/tools/with-release.sh',
-      lastReleaseWithHiddenDropIn,
-      ...tool(`gate ${name} ${steps}`),
-    ];
-    const updateFrom = (commit: string): string[] => [
-      'test/tools/with-release.sh',
-      commit,
-      ...tool(`${gate} regenerate ${form.balances ? `${eventsOfChecker} ` : ''}archived-rollback`),
-    ];
+    const fromRelease = (steps: readonly string[]) => withLastRelease(tool(`${gate} ${steps.join(' ')}`));
     const commands = {
-      [name]: name === 'managed' ? afterUpdate : round,
+      // The logs of a cluster of 1.0.0 have the password, so only a new cluster can be searched for it.
+      ...(form.needsPassword
+        ? { [name]: round, [`${name}-update`]: fromRelease(['regenerate', 'archived-rollback']) }
+        : { [name]: fromRelease(addUpdate(form, drawSteps(name, seed))) }),
       ...(['default', 'managed', 'nfs'].includes(name) && {
         [`${name}-debian-13`]: ['env', 'KP2PCM_SUITE=trixie', ...round],
-      }),
-      ...(['default', 'managed'].includes(name) && {
-        [`${name}-from-0.8.0`]: updateFrom(lastReleaseWithVisibleCommands),
-        [`${name}-from-0.9.0`]: updateFrom(lastReleaseWithHiddenDropIn),
-      }),
-      ...(['default', 'quorum', 'managed', 'nfs', 'lvs'].includes(name) && {
-        [`${name}-from-0.9.1`]: updateFrom(lastReleaseWithoutRecovery),
       }),
     };
     return Object.entries(commands).map(([part, command]) => ({
@@ -148,18 +137,7 @@ export function listParts(seed: number): Part[] {
         tool(`prove:data ${product} --events ${joinRounds(product, roundsWithQuorumDevice)} --quorum-device`),
       ] as const,
       [`data/${product}/reset`, tool(`prove:data ${product} --events switch-reset --watchdog`)] as const,
-      [
-        `data/${product}/update-proofs`,
-        [
-          'test/tools/with-release.sh',
-          lastReleaseWithProofs,
-          ...tool(`prove:data ${product} --events update,typo,crash`),
-        ],
-      ] as [string, string[]],
-      [
-        `data/${product}/update-wrappers`,
-        ['test/tools/with-release.sh', firstReleaseWithWrappers, ...tool(`prove:data ${product} --update`)],
-      ] as [string, string[]],
+      [`data/${product}/update`, withLastRelease(tool(`prove:data ${product} --update`))] as const,
     ]),
     ...Object.entries(fixedRounds).map(
       ([product, lists]) =>
@@ -168,30 +146,6 @@ export function listParts(seed: number): Part[] {
           tool(`prove:data ${product} --events ${joinRounds(product, lists)}`),
         ] as const,
     ),
-    [
-      'data/redis/update',
-      ['test/tools/with-release.sh', firstReleaseWithData, ...tool('prove:data redis --update')],
-    ],
-    [
-      'data/postgresql/update',
-      ['test/tools/with-release.sh', lastReleaseWithoutWrappers, ...tool('prove:data postgresql --update')],
-    ],
-    [
-      'live/update-of-process-check',
-      [
-        'test/tools/with-release.sh',
-        lastReleaseWithVisibleCommands,
-        ...vitest('test/nodes/live/process-check.test.ts'),
-      ],
-    ],
-    [
-      'live/update-of-ping-check',
-      [
-        'test/tools/with-release.sh',
-        lastReleaseWithoutRecovery,
-        ...vitest('test/nodes/live/ping-check.test.ts'),
-      ],
-    ],
     ['kernel/drbd', tool('prove:data drbd --events break,reboot-primary')],
     ['kernel/nfs', tool('prove:nfs --nodes 2 --skip-drill --files 5000 --files-v3 500')],
     ['kernel/machines', tool('prove:machines')],

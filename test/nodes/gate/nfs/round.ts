@@ -29,7 +29,7 @@ const gracePeriodMs = 90_000;
 
 class NfsRound {
   readonly #servers: NfsServers;
-  readonly #release: string | undefined;
+  #release: string | undefined;
   #report: string;
   #readFiles = 0;
   #listFaultsOfLinux?: () => Promise<string[]>;
@@ -48,8 +48,11 @@ class NfsRound {
     const servers = this.#servers;
     if (step === 'migrate') return this.#migrate(this.#release);
     if (step === 'update') return this.#migrate();
-    if (step === 'regenerate')
-      return prepareUpdate(servers, this.#release).then(() => this.#runScript(() => servers.migrate(), true));
+    if (step === 'regenerate') {
+      await prepareUpdate(servers, this.#release);
+      this.#release = undefined;
+      return this.#runScript(() => servers.migrate(), true);
+    }
     if (step === 'archived-rollback')
       return rollBackWithArchivedScript(servers, (run) => this.#runScript(run, false));
     if (step === 'rollback-after-failover')

@@ -1,4 +1,3 @@
-// The files from which kp2pcm 0.6.0 has generated the scripts in 0.6.0-services.tar.gz, with --manage-services.
 import { buildConfigBlock, type Setup } from '../../harness/keepalived-nodes.ts';
 
 export const setup: Setup = {

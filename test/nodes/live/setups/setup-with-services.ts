@@ -1,4 +1,3 @@
-// The files from which kp2pcm 0.3.0 has generated the scripts in 0.3.0.tar.gz.
 import { buildConfigBlock, type Setup } from '../../harness/keepalived-nodes.ts';
 
 const priorities = { lb1: 250, lb2: 100 };

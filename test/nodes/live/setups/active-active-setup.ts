@@ -1,4 +1,3 @@
-// The files from which kp2pcm 0.4.0 has generated the scripts in 0.4.0-quorum-device.tar.gz.
 import type { TranslateOptions } from '../../../../src/plan/translate-options.ts';
 import type { Setup } from '../../harness/keepalived-nodes.ts';
 
@@ -15,7 +14,7 @@ export const setup: Setup = {
   ],
 };
 
-/** The options for the scripts in each directory of the archive. */
+/** The two ways to use the quorum device. */
 export const optionsByDirectory = {
   device: { quorumDevice: 'lb3' },
   watchdog: { quorumDevice: 'lb3', fencing: 'watchdog' },
