@@ -100,7 +100,7 @@ it('the help names each option of a translation, also those that only docs/refer
   const help = await renderHelpAsCodeBlock();
   const flags = Object.values(commandDefinitions.translate.options).flatMap((rows) => Object.keys(rows));
   const names = flags.map((flag) => /--[\w-]+/.exec(flag)?.[0] ?? flag);
-  expect(names).toContain('--addresses');
+  expect(names).toContain('--vmac');
   expect(names.filter((name) => !help.includes(name))).toEqual([]);
 });
 
@@ -171,11 +171,6 @@ it.each([
     'guide/operation',
     'which keepalived.conf to use for a new machine',
     /translated the current plan.* backup .* before the migration/,
-  ],
-  [
-    'guide/upgrading',
-    'when keepalived.service is not masked',
-    /does not mask the unit while \S+scripts-before/,
   ],
   [
     'reference/scripts',

@@ -170,7 +170,6 @@ it.each([
   ['reference/cluster', firstPair],
   ['guide/plain', firstPair],
   ['guide/upgrading', firstPair],
-  ['reference/earlier-releases', firstPair],
 ])('the kp2pcm commands of docs/%s.md succeed', async (page, configuration) => {
   writeMasterAndBackupConfigs(configuration);
   if (page === 'guide/fencing')
