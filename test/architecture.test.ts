@@ -73,12 +73,15 @@ describe('the source directories', () => {
         .map(({ from, to }) => `${getSourceArea(from)}: ${to}`),
     );
     expect([...packages].sort()).toEqual([
+      'cli: @exodus/bytes/encoding-lite.js',
       'cli: commander',
+      'collect: @exodus/bytes/encoding-lite.js',
       'companion: yaml',
       'diff: diff',
       'emit: @noble/hashes/sha2.js',
       'emit: @noble/hashes/utils.js',
       'emit: handlebars/runtime.js',
+      'grammar: @exodus/bytes/encoding-lite.js',
       'grammar: chevrotain',
       'keepalived: unbash',
       'page: fflate',

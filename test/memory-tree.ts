@@ -15,9 +15,7 @@ export function createMemoryTree(
   const kinds = new Set(['missing', 'directory', 'forbidden', 'executable', 'binary', 'too-large']);
   const contents = Object.entries(files).map(([path, text]): [string, FileContent] => [
     path,
-    kinds.has(text)
-      ? { kind: text as Exclude<FileContent['kind'], 'text'> }
-      : { kind: 'text', text, encoding: 'utf-8' },
+    kinds.has(text) ? { kind: text as Exclude<FileContent['kind'], 'text'> } : { kind: 'text', text },
   ]);
   return memoryFileTree(new Map(contents));
 }

@@ -41,7 +41,7 @@ export function generateGrammarSections(text: string, line: string): Blocks {
 
 function preprocessExample(text: string) {
   const files = {
-    read: () => ({ kind: 'text', text, encoding: 'utf-8' }) as const,
+    read: () => ({ kind: 'text', text }) as const,
     match: () => [],
   };
   return preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files });

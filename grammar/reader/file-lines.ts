@@ -219,7 +219,8 @@ export function countCharactersWithinByteLimit(text: string, maxBytes: number): 
   let bytes = 0;
   for (let index = 0; index < text.length; index++) {
     const unit = text.charCodeAt(index);
-    bytes += unit < 0x80 ? 1 : unit < 0x800 ? 2 : unit >= 0xd800 && unit < 0xe000 ? 2 : 3;
+    // U+FFFD nearly always stands for one byte of another encoding.
+    bytes += unit < 0x80 || unit === 0xfffd ? 1 : unit < 0x800 ? 2 : unit >= 0xd800 && unit < 0xe000 ? 2 : 3;
     if (bytes > maxBytes) return index;
   }
   return text.length;

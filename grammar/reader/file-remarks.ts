@@ -1,5 +1,5 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
-import type { FileContent } from '../source/file-tree.ts';
+import { remedyForEncoding, unreadableCharacter } from '../source/file-tree.ts';
 import type { Release } from '../source/release.ts';
 import {
   countCharactersWithinByteLimit,
@@ -7,17 +7,18 @@ import {
   getLineBufferSize,
 } from './file-lines.ts';
 import { readerFindings } from './findings.ts';
+import { getSourceSpan, type TextWithPositions } from './logical-text.ts';
 
-type TextContent = FileContent & { kind: 'text' };
-
-/** Checks a whole file for a wrong encoding, a byte order mark, an overlong line and NUL bytes. */
-export function checkEncodingAndLineLengths(
-  name: string,
-  content: TextContent,
-  release: Release,
-): Diagnostic[] {
-  const { text } = content;
-  const diagnostics = content.encoding === 'latin1' ? [reportNonUtf8Bytes(name, content)] : [];
+/** Checks a whole file for wrong line ends, a byte order mark, an overlong line and NUL bytes. */
+export function checkWholeFile(name: string, text: string, release: Release): Diagnostic[] {
+  if (!text.includes('\n') && text.indexOf('\r') < text.lastIndexOf('\r'))
+    return [
+      report(readerFindings.unreadableFile, {
+        summary: `${name} cannot be read: it is one long line, with the line ends of old Macs`,
+        help: "convert it: tr '\\r' '\\n' < FILE > NEWFILE",
+      }),
+    ];
+  const diagnostics: Diagnostic[] = [];
   if (text.startsWith('\uFEFF')) {
     const at = convertOffsetToSpan(name, text, 0);
     diagnostics.push(
@@ -67,27 +68,23 @@ function convertOffsetToSpan(file: string, text: string, offset: number): Span {
   return { file, line, column, endLine: line, endColumn: column + 1 };
 }
 
-/**
- * Reports bytes that are not valid UTF-8. Such bytes in a comment are harmless and produce a note. In a value they
- * produce a warning, because the generated scripts are UTF-8 and would contain different bytes.
- */
-function reportNonUtf8Bytes(name: string, { text, foreignAt = [] }: TextContent): Diagnostic {
-  const inValue = foreignAt.find(
-    (offset) => !/[#!]/.test(text.slice(text.lastIndexOf('\n', offset) + 1, offset)),
-  );
-  const at = convertOffsetToSpan(name, text, inValue ?? foreignAt[0] ?? 0);
-  if (inValue === undefined)
-    return report(readerFindings.notUtf8, {
-      summary: `${name} is not entirely UTF-8; the other bytes are read as Latin-1`,
-      at,
-    });
+/** Reports bytes that could not be decoded. They are an error if they are still in the line without its comment. */
+export function reportUnreadableBytes(
+  line: TextWithPositions,
+  withoutComment: TextWithPositions,
+): Diagnostic | undefined {
+  const found = [withoutComment, line].find(({ text }) => text.includes(unreadableCharacter));
+  if (!found) return undefined;
+  const offset = found.text.indexOf(unreadableCharacter);
+  const at = getSourceSpan(found, offset, offset + 1);
+  if (found !== withoutComment)
+    return report(readerFindings.notUtf8, { summary: `a comment in ${at.file} is not UTF-8`, at });
   return report(readerFindings.foreignValue, {
-    // The character is not named, because it may be a part of a password.
-    summary: 'a character is not UTF-8 here, but is written as UTF-8 into the scripts',
+    summary: `line ${at.line} of ${at.file} is not UTF-8 outside a comment`,
     detail:
-      'Keepalived uses the byte unchanged, but the scripts do not. They will not find a file or program with this name.',
+      'The file has another encoding, or is damaged. The plan would have other bytes than Keepalived uses.',
     at,
-    help: 'rename that file or program, and convert the configuration: iconv -f ISO-8859-1 -t UTF-8 FILE > NEWFILE',
+    help: `${remedyForEncoding}; if the value names a file, also rename that file on the node`,
   });
 }
 

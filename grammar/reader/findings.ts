@@ -4,14 +4,12 @@ import { collectMessageCodes, defineMessageTypes } from '../source/diagnostic.ts
 export const readerFindings = defineMessageTypes({
   unreadableFile: `KP001 error: the configuration file cannot be read
     The main file is missing, is a directory, is not text, has no read permission, or is too large to be a
-    configuration. Keepalived would not start with this file either. Give the path of a keepalived.conf.`,
+    configuration. Or a file has only carriage returns as line ends. Give the path of a keepalived.conf.`,
   notUtf8: `KP002 note: the file is not entirely UTF-8
-    Keepalived accepts any bytes. kp2pcm reads bytes that are not valid UTF-8 as Latin-1.
-    In this file, such bytes occur only in comments.`,
-  foreignValue: `KP063 warning: a value is not UTF-8
-    Keepalived uses the bytes of a value unchanged, but the generated scripts are UTF-8. kp2pcm reads a byte that
-    is not valid UTF-8 as Latin-1 and converts it. If the value is a file name, the scripts therefore do not find
-    the file. Convert the configuration to UTF-8, and rename the files that it refers to.`,
+    A comment has another encoding, such as Latin-1 or GBK. That does not affect the translation.`,
+  foreignValue: `KP063 error: a value is not UTF-8
+    Keepalived uses the bytes of a value unchanged, but the generated scripts are UTF-8, and kp2pcm does not guess
+    an encoding. Convert the configuration to UTF-8, and rename the files that it refers to.`,
   byteOrderMark: `KP003 warning: the file starts with a byte order mark
     Keepalived does not skip a byte order mark. The mark becomes part of the first word,
     so the first keyword is unknown. If that keyword opens a block, the block is lost.

@@ -1,8 +1,8 @@
 import { type Diagnostic, type Reported, report, type Span } from '../source/diagnostic.ts';
 import {
-  describeBinaryFormat,
   type FileContent,
   type FileTree,
+  remedyForBinaryFile,
   type Unreadable,
 } from '../source/file-tree.ts';
 import { getOwnProperty } from '../source/own-property.ts';
@@ -14,7 +14,7 @@ import {
   isSyntaxSupportedByRelease,
   reportUnsupportedSyntax,
 } from './file-lines.ts';
-import { checkEncodingAndLineLengths } from './file-remarks.ts';
+import { checkWholeFile } from './file-remarks.ts';
 import { readerFindings } from './findings.ts';
 import { limits } from './logical-text.ts';
 import { getParentDirectory, mapRemotePathToLocalCopy, resolvePath } from './paths.ts';
@@ -32,10 +32,9 @@ const reasons: Record<Unreadable, string> = {
 
 type UnreadableFile = Exclude<FileContent, { readonly kind: 'text' }>;
 
-function describeUnreadableFile({ kind, mode, form, link }: UnreadableFile): string {
+function describeUnreadableFile({ kind, mode, link }: UnreadableFile): string {
   if (link !== undefined)
     return `is a link to ${link}, which ${kind === 'missing' ? 'was not copied' : reasons[kind]}`;
-  if (form) return `cannot be read: it is ${describeBinaryFormat(form).name}`;
   return mode === undefined ? reasons[kind] : `${reasons[kind]}: its mode is ${mode}`;
 }
 
@@ -43,13 +42,13 @@ function describeUnreadableFile({ kind, mode, form, link }: UnreadableFile): str
  * Returns advice on how to get a readable copy of a file that kp2pcm cannot read, such as "unpack it". Returns
  * undefined if a new copy would not help, for example because the path is a directory.
  */
-function suggestFixForUnreadableFile({ kind, form, link }: UnreadableFile): string | undefined {
+function suggestFixForUnreadableFile({ kind, link }: UnreadableFile): string | undefined {
   if (link !== undefined)
     return 'copy the files, not the links (scp -r, rsync -aL); remove a link that is also broken on the node';
-  if (form) return describeBinaryFormat(form).remedy;
+  if (kind === 'binary') return remedyForBinaryFile;
   if (kind === 'forbidden') return 'make it readable for kp2pcm (chmod, or a copy), and translate again';
   if (kind === 'link-loop') return 'replace the link with a copy of the file';
-  return kind === 'binary' || kind === 'too-large' ? 'replace it with an intact copy' : undefined;
+  return kind === 'too-large' ? 'replace it with an intact copy' : undefined;
 }
 
 /** True if a large file, such as a log given by mistake, is clearly not a configuration. Parsing it would be slow. */
@@ -87,7 +86,7 @@ export function openMainFile(
     );
   const linkWarnings =
     content.link === undefined ? [] : [reportIncludeOutsideInputFiles(content.link, undefined, name)];
-  const diagnostics = [...linkWarnings, ...checkEncodingAndLineLengths(name, content, release)];
+  const diagnostics = [...linkWarnings, ...checkWholeFile(name, content.text, release)];
   return { value: createLineCursor(name, content, release), diagnostics };
 }
 
@@ -180,7 +179,7 @@ export function openInclude(request: IncludeRequest): OpenedInclude {
       cursors.push(createLineCursor(found, content, release));
       if (content.link !== undefined)
         diagnostics.push(reportIncludeOutsideInputFiles(content.link, at, found));
-      diagnostics.push(...checkEncodingAndLineLengths(found, content, release));
+      diagnostics.push(...checkWholeFile(found, content.text, release));
     } else if (content.kind === 'missing' && onNode?.notCopied.has(found)) {
       isIncomplete = true;
       diagnostics.push(reportIncludeNotCopied(found, at));

@@ -17,6 +17,7 @@ import {
   splitAtFirstBrace,
   stripComment,
 } from './file-lines.ts';
+import { reportUnreadableBytes } from './file-remarks.ts';
 import { readerFindings } from './findings.ts';
 import {
   canReadIncludedFileTwice,
@@ -190,6 +191,7 @@ class LineReader {
     // process. Do the same here, because the second pass cuts the line at an escaped `\#`.
     const isStrippedOnce = !isReleaseAtLeast(this.release, '2.2.0') || readByParentOnly.has(root);
     const stripped = isStrippedOnce ? line : stripComment(line, this.release).line;
+    this.addDiagnosticUnlessDuplicate(reportUnreadableBytes(rawLine, stripped), file.cursor.name);
     this.wasIncludeFirstWord = isInclude(stripped.text);
     return stripped;
   }

@@ -1,6 +1,6 @@
+import { isomorphicDecode } from '@exodus/bytes/encoding-lite.js';
 import { resolvePath } from '../../grammar/reader/paths.ts';
 import { compareText, type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { decodeLatin1 } from '../../grammar/source/file-tree.ts';
 import findControls from '../../templates/scripts/keepalived/find-controls.sh?raw';
 import keepalivedOptions from '../../templates/scripts/keepalived/keepalived-options.sh?raw';
 import keepalivedSettings from '../../templates/scripts/keepalived/keepalived-settings.sh?raw';
@@ -170,7 +170,7 @@ function assembleDirectory(known: NodeFacts, answered: readonly AnsweredRequest[
       path.slice(0, 1000).replace(/\p{C}/gu, '\ufffd'),
     ),
     crlfFiles: [...files].flatMap(([path, bytes]) =>
-      decodeLatin1(bytes).includes('\r\n') ? `/${path}` : [],
+      isomorphicDecode(bytes).includes('\r\n') ? `/${path}` : [],
     ),
   };
   const main = facts.keepalived.configuration;

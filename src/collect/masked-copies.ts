@@ -1,6 +1,7 @@
+import { isomorphicDecode, isomorphicEncode } from '@exodus/bytes/encoding-lite.js';
 import { memoryFileTree } from '../../grammar/reader/memory-file-tree.ts';
 import { type Diagnostic, type Reported, report } from '../../grammar/source/diagnostic.ts';
-import { decodeLatin1, decodeText } from '../../grammar/source/file-tree.ts';
+import { decodeText, unreadableCharacter } from '../../grammar/source/file-tree.ts';
 import { createMasker, type Masker, type Secret } from '../keepalived/masking/mask-files.ts';
 import {
   type DescribeResult,
@@ -123,7 +124,12 @@ function listAllFiles(nodes: Nodes): (readonly [string, Uint8Array])[] {
   );
 }
 
+/** The secrets are found in this input and replaced in the texts of `decodeFiles`, so both must have the same characters. */
 function toReadInput(nodes: Nodes): ReadInput {
+  const contents = listAllFiles(nodes).map(([path, bytes]) => {
+    const content = decodeText(bytes);
+    return [path, content.kind === 'text' ? { ...content, text: toEditableText(bytes) } : content] as const;
+  });
   return {
     nodes: [...nodes].map(([host, { facts }]) => ({
       name: facts.name,
@@ -131,26 +137,27 @@ function toReadInput(nodes: Nodes): ReadInput {
       named: true,
       absoluteIncludes: 'own-tree',
     })),
-    files: memoryFileTree(new Map(listAllFiles(nodes).map(([path, bytes]) => [path, decodeText(bytes)]))),
+    files: memoryFileTree(new Map(contents)),
     options: {},
   };
 }
 
-function readUtf8(bytes: Uint8Array): string | undefined {
+function decodeWithoutLoss(bytes: Uint8Array): string | undefined {
   const content = decodeText(bytes);
-  return content.kind === 'text' && content.encoding === 'utf-8' ? content.text : undefined;
+  return content.kind === 'text' && !content.text.includes(unreadableCharacter) ? content.text : undefined;
 }
 
+/** A copy must keep every byte that is no secret. So a file that cannot be decoded gets one character for each byte. */
+const toEditableText = (bytes: Uint8Array): string => decodeWithoutLoss(bytes) ?? isomorphicDecode(bytes);
+
 function decodeFiles(nodes: Nodes): Map<string, string> {
-  return new Map(listAllFiles(nodes).map(([path, bytes]) => [path, readUtf8(bytes) ?? decodeLatin1(bytes)]));
+  return new Map(listAllFiles(nodes).map(([path, bytes]) => [path, toEditableText(bytes)]));
 }
 
 /** A file without a secret keeps its array of bytes. The others keep their encoding. */
 function encodeLike(original: Uint8Array, text: string): Uint8Array {
-  const utf8 = readUtf8(original);
-  if (text === (utf8 ?? decodeLatin1(original))) return original;
-  if (utf8 !== undefined) return new TextEncoder().encode(text);
-  return Uint8Array.from(text, (character) => character.charCodeAt(0));
+  if (text === toEditableText(original)) return original;
+  return decodeWithoutLoss(original) === undefined ? isomorphicEncode(text) : new TextEncoder().encode(text);
 }
 
 /** Returns a function that finds the passwords that do not have exactly one label of their own, across all nodes. */

@@ -14,6 +14,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { type Diagnostic, type Reported, report, type Span } from '../../grammar/source/diagnostic.ts';
+import { remedyForEncoding, unreadableCharacter } from '../../grammar/source/file-tree.ts';
 import { groupByKey } from '../collections/group-by-key.ts';
 import { companionFindings } from './findings.ts';
 import type { YamlEntry, YamlValue } from './shape.ts';
@@ -84,6 +85,12 @@ export function readYaml(text: string, file: string): Reported<YamlValue | undef
   });
   const toPosition = createOffsetToPositionConverter(file, lines, text);
   const textLines = text.split(/\r\n?|\n/);
+  const unreadable = findUnreadableValue(document);
+  if (unreadable !== undefined) {
+    const summary = `${file} is not UTF-8 outside a comment`;
+    const details = { summary, at: toPosition(unreadable, unreadable + 1), help: remedyForEncoding };
+    return { value: undefined, diagnostics: [report(companionFindings.unreadable, details)] };
+  }
   const syntaxErrors = document.errors.map((error) => {
     const found = reportSyntaxError(error, document, toPosition);
     const isTypographicLine = found.at && lineHasTypographicQuoteOrSpace(textLines[found.at.line - 1] ?? '');
@@ -98,6 +105,17 @@ export function readYaml(text: string, file: string): Reported<YamlValue | undef
   const converter = new YamlNodeConverter(toPosition, text);
   const value = converter.convertNodeToYamlValue(contents);
   return { value, diagnostics: converter.diagnostics };
+}
+
+/** Returns the offset of the first key or value with bytes that could not be decoded. */
+function findUnreadableValue(document: Document): number | undefined {
+  let found: number | undefined;
+  visit(document, {
+    Scalar(_key, { source, range }) {
+      if (source?.includes(unreadableCharacter)) found ??= range?.[0];
+    },
+  });
+  return found;
 }
 
 function reportSyntaxError(

@@ -42,12 +42,5 @@ export function correctCopyWithFacts(
 }
 
 function removeCarriageReturns(content: FileContent): FileContent {
-  if (content.kind !== 'text') return content;
-  const ends = [...content.text.matchAll(/\r\n/g)].map(({ index }) => index);
-  let removed = 0;
-  const foreignAt = content.foreignAt?.map((offset) => {
-    while ((ends[removed] ?? offset) < offset) removed++;
-    return offset - removed;
-  });
-  return { ...content, text: content.text.replaceAll('\r\n', '\n'), ...(foreignAt && { foreignAt }) };
+  return content.kind === 'text' ? { ...content, text: content.text.replaceAll('\r\n', '\n') } : content;
 }

@@ -89,11 +89,7 @@ export type PageOptions = Omit<TranslateOptions, 'companion'> & {
   readonly bystander?: readonly string[];
 };
 
-export const wrapTextAsFileContent = (text: string): FileContent => ({
-  kind: 'text',
-  text,
-  encoding: 'utf-8',
-});
+export const wrapTextAsFileContent = (text: string): FileContent => ({ kind: 'text', text });
 
 export function getFileText({ content }: PageFile): string {
   return content.kind === 'text' ? content.text.replaceAll('\r\n', '\n') : '';

@@ -43,6 +43,7 @@ import type { TranslateInput, Translation } from './input-and-result.ts';
 import { refuseMasksInPlan } from './masks-in-plan.ts';
 import { addScriptCopies } from './script-copies.ts';
 import { warnIfHostsFormSeveralClusters } from './several-clusters.ts';
+import { refuseUnreadableScriptText } from './unreadable-script-text.ts';
 
 /**
  * Runs the whole translation: it reads and parses the files of each node, joins them into a cluster, and builds the
@@ -109,6 +110,7 @@ function translateConfigurations(
     ...planned.diagnostics,
     ...refuseMasksInPlan(body),
     ...(body ? reportSecretsOfCommands(body, readings) : []),
+    ...(body ? refuseUnreadableScriptText(body, readings) : []),
   ];
   if (body && !hasErrors([...diagnostics, ...planMessages])) {
     const elections = applyStandbyChecksToElections(

@@ -199,7 +199,7 @@ function buildScriptToMoveVipOffVmac(folder: string): string {
 
 function translateForTwoNodes(text: string): { readonly plan: Plan } {
   const nodes = ['lb1', 'lb2'].map((name) => ({ name, path: `${name}.conf`, named: true }));
-  const files = { read: () => ({ kind: 'text', text, encoding: 'utf-8' }) as const, match: () => [] };
+  const files = { read: () => ({ kind: 'text', text }) as const, match: () => [] };
   const { plan } = translate({ nodes, files, options: {} });
   if (!plan) throw new Error('not translated');
   return { plan };

@@ -121,7 +121,7 @@ describe('--companion', () => {
   it.each([
     ['does not exist', 'none.yaml', 'none.yaml cannot be read: it does not exist'],
     ['is a directory', 'folder', 'folder cannot be read: it is a directory'],
-    ['is in Latin-1', 'latin.yaml', 'latin.yaml cannot be read: it is not UTF-8'],
+    ['is in Latin-1', 'latin.yaml', 'latin.yaml is not UTF-8 outside a comment'],
     ['is binary', 'binary.yaml', 'binary.yaml cannot be read: it is not a text file'],
   ])('exits with 3 and KP430 if the file %s', async (_what, name, message) => {
     write({ ...pair, 'folder/x': '' });

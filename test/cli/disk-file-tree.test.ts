@@ -30,9 +30,9 @@ const createTestFileTree = (given: readonly string[] = []) =>
   createDiskFileTree({ root, given: new Map(given.map((name) => [name, { path: join(root, name) }])) });
 
 test.each([
-  ['a.conf', { kind: 'text', text: 'router_id ü\r\n', encoding: 'utf-8' }],
-  ['bom.conf', { kind: 'text', text: '\ufeffglobal_defs {\n', encoding: 'utf-8' }],
-  ['latin1.conf', { kind: 'text', text: 'rü\n', encoding: 'latin1', foreignAt: [1] }],
+  ['a.conf', { kind: 'text', text: 'router_id ü\r\n' }],
+  ['bom.conf', { kind: 'text', text: '\ufeffglobal_defs {\n' }],
+  ['latin1.conf', { kind: 'text', text: 'r\ufffd\n' }],
   ['binary.conf', { kind: 'binary' }],
   ['huge.conf', { kind: 'too-large' }],
   ['conf.d', { kind: 'directory' }],
@@ -91,7 +91,6 @@ test('a UTF-8 character that is split between two chunks of standard input is de
   expect(await readStandardInput(generateSplitCharacter())).toEqual({
     kind: 'text',
     text: 'ü',
-    encoding: 'utf-8',
   });
 });
 
@@ -104,7 +103,7 @@ async function decodeAsStandardInput(bytes: Buffer) {
 
 test('one Latin-1 byte does not change how the UTF-8 text in the same file is decoded', async () => {
   const bytes = Buffer.concat([Buffer.from('# M'), Buffer.from([0xfc]), Buffer.from('\nprüfe.sh\n')]);
-  expect(await decodeAsStandardInput(bytes)).toMatchObject({ text: '# Mü\nprüfe.sh\n', foreignAt: [3] });
+  expect(await decodeAsStandardInput(bytes)).toMatchObject({ text: '# M\ufffd\nprüfe.sh\n' });
 });
 
 function encodeUtf32(text: string): Buffer {
@@ -114,26 +113,14 @@ function encodeUtf32(text: string): Buffer {
 const encodeUtf16WithBom = (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le');
 
 test.each([
-  [
-    'little-endian with CRLF, as PowerShell writes it',
-    encodeUtf16WithBom('# Привет, 世界 😀\r\nglobal_defs {\r\n}\r\n'),
-  ],
+  ['little-endian', encodeUtf16WithBom('# Привет, 世界 😀\nglobal_defs {\n}\n')],
   ['big-endian', encodeUtf16WithBom('# Привет, 世界 😀\nglobal_defs {\n}\n').swap16()],
 ])('UTF-16 with a byte order mark is decoded as text: %s', async (_, bytes) => {
   const text = '# Привет, 世界 😀\nglobal_defs {\n}\n';
-  expect(await decodeAsStandardInput(bytes)).toEqual({ kind: 'text', text, encoding: 'utf-8' });
+  expect(await decodeAsStandardInput(bytes)).toEqual({ kind: 'text', text });
 });
 
 test.each([
-  ['UTF-16', encodeUtf16WithBom('global_defs {\n}\n').subarray(0, -1)],
-  [
-    'UTF-16',
-    Buffer.concat([
-      encodeUtf16WithBom('global_defs {\n}\n'),
-      Buffer.from('vrrp_instance VI_1 {\n  priority 100\n'),
-    ]),
-  ],
-  ['UTF-16', encodeUtf16WithBom('# \ud83d\n')],
   ['UTF-16LE', Buffer.from('global_defs {\n}\n', 'utf16le')],
   ['UTF-16BE', Buffer.from('global_defs {\n}\n', 'utf16le').swap16()],
   ['UTF-16LE', Buffer.from('# Привет\nglobal_defs {\n}\n', 'utf16le')],
@@ -141,8 +128,8 @@ test.each([
   ['UTF-32', encodeUtf32('\ufeffglobal_defs {\n}\n').swap32()],
   ['UTF-32LE', encodeUtf32('global_defs {\n}\n')],
   ['UTF-32BE', encodeUtf32('global_defs {\n}\n').swap32()],
-  ['old-mac', Buffer.from('global_defs {\r}\r')],
+  ['UTF-16LE', Buffer.from('\nglobal_defs {\n}\n', 'utf16le')],
   ['gzip', gzipSync('global_defs {\n}\n')],
-])('input that cannot be read as text is identified as %s (case %#)', async (form, bytes) => {
-  expect(await decodeAsStandardInput(bytes)).toEqual({ kind: 'binary', form });
+])('%s counts as binary (case %#)', async (_, bytes) => {
+  expect(await decodeAsStandardInput(bytes)).toEqual({ kind: 'binary' });
 });

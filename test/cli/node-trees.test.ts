@@ -111,12 +111,13 @@ describe('a symbolic link in a copied tree', () => {
 test.each([
   ['UTF-16', Buffer.from('global_defs {\n}\n', 'utf16le')],
   ['compressed with gzip', gzipSync('global_defs {\n}\n')],
-])('an included file that is %s is an error', async (form, bytes) => {
+])('an included file that is %s is an error', async (_, bytes) => {
   write({ 'lb1.conf': `include web.conf\n${buildSampleKeepalivedConf(150)}` });
   writeFileSync(path('web.conf'), bytes);
   const { exitCode, stderr } = await kp2pcm(['lb1.conf']);
   expect(exitCode).toBe(3);
-  expect(stderr).toContain(`error[KP062]: the included file web.conf cannot be read: it is ${form}`);
+  expect(stderr).toContain('error[KP062]: the included file web.conf is not text');
+  expect(stderr).toContain('help: unpack it if');
 });
 
 test('an include that matches no file gives a warning and fails --strict', async () => {

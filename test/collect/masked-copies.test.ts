@@ -65,6 +65,15 @@ function translate(nodes: readonly CollectedNode[], yaml = ''): ReturnType<typeo
   return translatePair(workplace, yaml);
 }
 
+it('masks a password in Latin-1, and keeps the other bytes of a file that is not UTF-8', async () => {
+  const head = '# \xb2\xe2\xca\xd4 \xc3\xa4';
+  const files = { '/opt/up': 'echo f\xfcr\nmysql -ptulip\xfc42\n' };
+  const copies = joinFiles(mask(await collectPair({ passwords: ['tulip\xfc', 'tulip\xfc'], head, files })));
+  expect(copies).toContain(head);
+  expect(copies).toContain('echo f\xfcr\n');
+  expect(copies).not.toContain('tulip');
+});
+
 it.each<[string, string, boolean, string?]>([
   ['tulip', 'tulip', false],
   ['tulip1', 'tulip2', true],

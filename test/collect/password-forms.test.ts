@@ -1,6 +1,4 @@
 import { expect, it } from 'vitest';
-import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
-import { listWordingsOfWarning } from '../../src/companion/earlier-wordings/index.ts';
 import {
   maskCommandPasswords,
   maskedSecret,
@@ -77,13 +75,3 @@ it.each(['token_', ';KEY=a', ' -u a', 'snmpget ', 'auth ', '$MYSQL', 'echo a|', 
     expect(process.cpuUsage(start).user).toBeLessThan(2_000_000);
   },
 );
-
-it('KP063 shows no character of a password, and can be accepted by its earlier wording', () => {
-  const content = { kind: 'text', text: 'auth_pass für\n', encoding: 'latin1', foreignAt: [11] } as const;
-  const files = { read: () => content, match: () => [] };
-  const [found] = preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files }).diagnostics;
-  expect(JSON.stringify(found)).not.toContain('ü');
-  expect(listWordingsOfWarning('KP063', found?.summary ?? '')).toContain(
-    "'ü' is not UTF-8 here, but is written as UTF-8 into the scripts",
-  );
-});

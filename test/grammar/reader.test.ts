@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { preprocessNodeConfiguration } from '../../grammar/reader/read-node.ts';
+import { decodeText } from '../../grammar/source/file-tree.ts';
 import { createMemoryTree } from '../memory-tree.ts';
 
 function preprocessFiles(files: Record<string, string>, configId = 'lb1') {
@@ -316,13 +317,14 @@ it('a byte order mark becomes part of the first word, as in Keepalived, and is r
 
 it('a byte that is not UTF-8 is reported at its position, as KP002 in a comment and KP063 in a value', () => {
   const getLatin1MessageAndPosition = (text: string) => {
-    const content = { kind: 'text', text, encoding: 'latin1', foreignAt: [text.indexOf('ü')] } as const;
+    const content = decodeText(Buffer.from(text, 'latin1'));
     const files = { read: () => content, match: () => [] };
     const [found] = preprocessNodeConfiguration({ path: 'lb1.conf', configId: 'lb1', files }).diagnostics;
     return [found?.code, found?.at?.line, found?.at?.column];
   };
   expect(getLatin1MessageAndPosition('a\n# für\n')).toEqual(['KP002', 2, 4]);
   expect(getLatin1MessageAndPosition('a\nfür\n')).toEqual(['KP063', 2, 2]);
+  expect(getLatin1MessageAndPosition('a\nb "# für"\n')).toEqual(['KP063', 2, 7]);
 });
 
 it('a large log file is refused as a configuration, but a long leading comment is accepted', () => {

@@ -21,7 +21,7 @@ vrrp_instance VI_1 {
   const files: FileTree = {
     read(path) {
       if (path !== 'keepalived.conf') throw new Error(`no ${path}`);
-      return { kind: 'text', text, encoding: 'utf-8' };
+      return { kind: 'text', text };
     },
     match: () => [],
   };

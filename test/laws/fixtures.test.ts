@@ -41,8 +41,7 @@ function addCommentsAndWhitespace(text: string): string {
 }
 
 /**
- * Moves the content of each node's keepalived.conf into a second file, and leaves only an `include` of that file. The
- * included file is marked as Latin-1 instead of UTF-8.
+ * Moves the content of each node's keepalived.conf into a second file, and leaves only an `include` of that file.
  */
 function moveContentToIncludedFile({ nodes, files, options }: TranslateInput): TranslateInput {
   const originalPaths = new Map(nodes.map(({ path }) => [`${path}.whole`, path]));
@@ -53,9 +52,8 @@ function moveContentToIncludedFile({ nodes, files, options }: TranslateInput): T
       match: (pattern) => files.match(pattern),
       read(path) {
         const text = `include ${path.split('/').at(-1)}.whole\n`;
-        if (originalPaths.has(`${path}.whole`)) return { kind: 'text', text, encoding: 'utf-8' };
-        const content = files.read(originalPaths.get(path) ?? path);
-        return content.kind === 'text' ? { ...content, encoding: 'latin1' } : content;
+        if (originalPaths.has(`${path}.whole`)) return { kind: 'text', text };
+        return files.read(originalPaths.get(path) ?? path);
       },
     },
   };
@@ -71,7 +69,7 @@ const hasByteOrderMark = ({ input }: Subject) =>
     return content.kind === 'text' && content.text.startsWith('\uFEFF');
   });
 
-describe('adding comments and whitespace, changing the encoding and moving the text into an included file', () => {
+describe('adding comments and whitespace, and moving the text into an included file', () => {
   it.each(toNamedTestCases(fixtureSubjects.filter((subject) => !hasByteOrderMark(subject))))(
     'changes only the source locations in the plan of %s',
     (_name, subject) => {

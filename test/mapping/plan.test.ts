@@ -212,7 +212,7 @@ describe('the outcome of a line', () => {
     const text = renderVrrpInstance({
       lines: ['@lb1 priority 150', '@lb2 priority 100', '@lb3 priority 50'],
     });
-    const shared = { read: () => ({ kind: 'text', text, encoding: 'utf-8' }) as const, match: () => [] };
+    const shared = { read: () => ({ kind: 'text', text }) as const, match: () => [] };
     return import('../../src/pipeline/run-stages.ts').then(({ translate }) => {
       const nodes = ['lb1', 'lb2'].map((name) => ({ name, path: 'k.conf', named: true }));
       const { plan } = translate({ nodes, files: shared, options: {} });

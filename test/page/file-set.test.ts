@@ -41,7 +41,7 @@ const instance = `vrrp_instance A {
 `;
 const createPageFile = (path: string, text: string): PageFile => ({
   path,
-  content: { kind: 'text', text, encoding: 'utf-8' },
+  content: { kind: 'text', text },
 });
 
 it('the web page takes node names from copied directory trees, and resolves includes inside them', () => {

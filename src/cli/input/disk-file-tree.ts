@@ -11,6 +11,7 @@ import {
   statSync,
 } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { findPathsMatchingGlob } from '../../../grammar/reader/glob.ts';
 import { mapRemotePathToLocalCopy } from '../../../grammar/reader/paths.ts';
 import { compareText } from '../../../grammar/source/diagnostic.ts';
@@ -251,10 +252,7 @@ export function listSubdirectories(directory: string): string[] {
 
 /** Reads a file that kp2pcm wrote, undoing any change of encoding or line endings by an editor or Git. */
 export function readNormalizedText(path: string): string {
-  const bytes = readFileSync(path);
-  const content = decodeText(bytes);
-  const text = content.kind === 'text' ? content.text.replace(/^\ufeff/, '') : bytes.toString('utf8');
-  return text.replaceAll('\r\n', '\n');
+  return legacyHookDecode(readFileSync(path)).replaceAll('\r\n', '\n');
 }
 
 /** Describes obvious damage to a generated file, such as UTF-16 encoding or merge conflict markers. */

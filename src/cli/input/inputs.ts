@@ -2,11 +2,7 @@ import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { findSimilarName } from '../../../grammar/directives/index.ts';
 import type { AbsoluteIncludes } from '../../../grammar/reader/includes.ts';
 import { type Diagnostic, type Reported, report } from '../../../grammar/source/diagnostic.ts';
-import {
-  describeBinaryFormat,
-  type FileContent,
-  type Unreadable,
-} from '../../../grammar/source/file-tree.ts';
+import { remedyForBinaryFile, type Unreadable } from '../../../grammar/source/file-tree.ts';
 import { assumedNodeName, isNodeName, nodeNameOfDirectory, nodeNameOfFile } from '../../cluster/node-name.ts';
 import { companionFindings } from '../../companion/findings.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
@@ -255,8 +251,8 @@ export async function readCompanionFile(
   if (companionOption === undefined && (root === '/' || !statIfExists(path)?.isFile())) return undefined;
   const name = toDisplayName(path, root);
   const content = await readOnce(path);
-  if (content.kind !== 'text' || content.encoding !== 'utf-8')
-    return { path, name, diagnostics: [reportUnreadableYaml(name, content)], sources: [] };
+  if (content.kind !== 'text')
+    return { path, name, diagnostics: [reportUnreadableYaml(name, content.kind)], sources: [] };
   const { readCompanion } = await import('../../companion/companion.ts');
   const { shownCompanion } = await import('../../companion/shown-companion.ts');
   const { value, diagnostics } = readCompanion(content.text, name);
@@ -335,15 +331,9 @@ const reasons: Readonly<Record<Unreadable, string>> = {
   'too-large': 'it is too large',
 };
 
-function reportUnreadableYaml(name: string, content: FileContent): Diagnostic {
-  const reportReason = (reason: string, help?: string) =>
-    report(companionFindings.unreadable, { summary: `${name} cannot be read: ${reason}`, help });
-  if (content.kind === 'text')
-    return reportReason(
-      'it is not UTF-8',
-      'save it as UTF-8 in an editor, or convert it: iconv -f ITS_ENCODING -t UTF-8 FILE > NEWFILE',
-    );
-  if (content.form === undefined) return reportReason(reasons[content.kind]);
-  const { name: form, remedy } = describeBinaryFormat(content.form);
-  return reportReason(`it is ${form}`, remedy);
+function reportUnreadableYaml(name: string, kind: Unreadable): Diagnostic {
+  return report(companionFindings.unreadable, {
+    summary: `${name} cannot be read: ${reasons[kind]}`,
+    help: kind === 'binary' ? remedyForBinaryFile : undefined,
+  });
 }

@@ -59,7 +59,7 @@ export async function buildPageData(
   };
 }
 
-const toContent = (text: string): FileContent => ({ kind: 'text', text, encoding: 'utf-8' });
+const toContent = (text: string): FileContent => ({ kind: 'text', text });
 
 function selectPageOptions({ input, plan }: TranslatedArguments): PageOptions {
   // The files carry the node names.

@@ -9,7 +9,7 @@ import { assignDirectivesToBlocks } from '../../../src/keepalived/words/bind.ts'
 // milliseconds, as JSON. The benchmark reading.mjs runs it.
 
 const text = readFileSync(process.argv[2] ?? '', 'utf8');
-const files = { read: () => ({ kind: 'text', text, encoding: 'utf-8' }) as const, match: () => [] };
+const files = { read: () => ({ kind: 'text', text }) as const, match: () => [] };
 const lexer = createLexer(true);
 
 function measureCpuTime<T>(work: () => T): [T, number] {
