@@ -19,7 +19,7 @@ export async function buildPage(folder) {
     write: false,
     minify: true,
     format: 'iife',
-    target: 'es2022',
+    target: 'es2025',
     charset: 'utf8',
     jsx: 'automatic',
     jsxImportSource: 'preact',

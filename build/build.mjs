@@ -17,8 +17,7 @@ const commonBuildOptions = {
   absWorkingDir: root,
   bundle: true,
   minify: true,
-  // The standalone executable contains Node 24, and users have committed the CI recipes of 0.9.1, which use Node 22.
-  target: 'node22',
+  target: 'node26',
   plugins: [createEsbuildTemplatePlugin()],
   legalComments: 'none',
   metafile: true,
@@ -46,6 +45,8 @@ await build({
   ...commonJsBuildOptions,
   entryPoints: ['src/cli/bundle/kp2pcm.ts'],
   outfile: join(folder, 'kp2pcm.cjs'),
+  // An old Node must be able to parse this file, which tells its user to update.
+  target: 'node10',
   // npm installs kp2pcm.cjs as the `kp2pcm` command, so the file needs a shebang line.
   banner: { js: '#!/usr/bin/env node' },
 });

@@ -19,7 +19,7 @@ const buildScripts = ['.ts', '.mjs'].flatMap((suffix) => readProjectFiles('build
  */
 const core = product.filter(({ path }) => !/^src\/(?:cli|page)\//.test(path));
 
-const imports = product.flatMap(listImports);
+const imports = listImports(product);
 
 /**
  * Returns the source area of a file, which is usually its directory under src. For example, `src/mapping/rules.ts`
@@ -79,7 +79,6 @@ describe('the source directories', () => {
       'companion: yaml',
       'diff: diff',
       'emit: @noble/hashes/sha2.js',
-      'emit: @noble/hashes/utils.js',
       'emit: handlebars/runtime.js',
       'grammar: @exodus/bytes/encoding-lite.js',
       'grammar: chevrotain',

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
-import ts from 'typescript6';
+import * as ts from 'typescript/ast';
 import type { SourceFile } from './project-files.ts';
+import { mapSyntaxTrees } from './syntax-tree.ts';
 
 interface Import {
   readonly from: string;
@@ -9,8 +10,11 @@ interface Import {
   readonly typeOnly: boolean;
 }
 
-/** Lists the static and dynamic imports of a file, including its re-exports. */
-export function listImports({ path, text }: SourceFile): Import[] {
+/** Lists the static and dynamic imports of the files, including their re-exports. */
+export const listImports = (files: readonly SourceFile[]): Import[] =>
+  mapSyntaxTrees(files, listImportsOfFile);
+
+function listImportsOfFile(tree: ts.Node, { path }: SourceFile): Import[] {
   const found: Import[] = [];
   const recordImport = (specifier: string, typeOnly: boolean) => {
     const to = specifier.startsWith('.') ? posix.join(posix.dirname(path), specifier) : specifier;
@@ -20,7 +24,9 @@ export function listImports({ path, text }: SourceFile): Import[] {
     const isImport = ts.isImportDeclaration(node);
     if ((isImport || ts.isExportDeclaration(node)) && node.moduleSpecifier) {
       const clause = isImport ? node.importClause : node.exportClause;
-      const whole = isImport ? node.importClause?.isTypeOnly : node.isTypeOnly;
+      const whole = isImport
+        ? node.importClause?.phaseModifier === ts.SyntaxKind.TypeKeyword
+        : node.isTypeOnly;
       recordImport(
         (node.moduleSpecifier as ts.StringLiteral).text,
         whole === true || hasOnlyTypeSpecifiers(clause),
@@ -31,9 +37,9 @@ export function listImports({ path, text }: SourceFile): Import[] {
       const [specifier] = node.arguments;
       if (specifier && ts.isStringLiteral(specifier)) recordImport(specifier.text, false);
     }
-    ts.forEachChild(node, collectImports);
+    node.forEachChild(collectImports);
   };
-  collectImports(ts.createSourceFile(path, text, ts.ScriptTarget.ESNext));
+  collectImports(tree);
   return found;
 }
 

@@ -73,7 +73,7 @@ Version: ${version}
 Architecture: ${debianNames[architecture]}
 Maintainer: ${contact}
 Installed-Size: ${Math.ceil(statSync(join(packageRoot, 'usr/bin/kp2pcm')).size / 1024)}
-Depends: libc6 (>= 2.28), libgcc-s1, libstdc++6
+Depends: libatomic1, libc6 (>= 2.28), libgcc-s1, libstdc++6
 Suggests: pacemaker-cli-utils, debootstrap, iproute2, nftables, openssl, procps, python3
 Section: admin
 Priority: optional

@@ -5,19 +5,15 @@ import { join, resolve } from 'node:path';
 
 export type Processor = 'x64' | 'arm64';
 
-/** The newest LTS release of Node that runs on a minimal Debian 11. Node 26 needs libatomic, which is missing there. */
-const nodeVersion = '24.24.0';
+const nodeVersion = '26.15.1';
 /**
  * The SHA-512 sums of the npm packages that contain Node's executable. These packages are downloaded on demand and
  * checked against the sums, because they are too large for devDependencies.
  */
 const nodePackageSums = {
-  x64: 'xYN4A7XAcYxmqIBttSk7fqc+bJzsZoID7vOkRt0Q15P21Sjc9NdoOQWk94YYs8LQNaCUhN7P0Kz0quC7Q6+/TA==',
-  arm64: 'pxQg6NSyNSbDkc/kp1M+AiVWL5piml+GwA7qVlho/cwdJ/7EHbxWGlyM4rnaDtsSN6opRIRQb3mt0tzoslDotQ==',
+  x64: '82fwYN3CqtVzekJVN9X42nvUc15qwR7kfgT0+njmxH/edUbwyqicOE+8pZ0CMxFqb1lZRi6kUjpoN7JQ5fkmLQ==',
+  arm64: 'NK7EaNKQmgpHGI3bk48eZsXdgLUlg5Bj3kFw0xZqdDcNnZqlIZzcmUeR9NmMTIanFSIpVzrcTi9zOzfdFoyxFQ==',
 };
-const postjectVersion = '1.0.0-alpha.6';
-const postjectSum =
-  'b9Eb8h2eVqNE8edvKdwqkrY6O7kAwmI8kcnBv1NScolYJbo59XUF0noFq+lxbC1yN20bmC0WBEbDC5H/7ASb0A==';
 
 /** Returns the directory of an npm package, and downloads the package first if necessary. */
 function fetchPackage(folder: string, name: string, version: string, sum: string): string {
@@ -53,7 +49,6 @@ export function writeStandaloneExecutable(
   const hostProcessor = process.arch === 'arm64' ? 'arm64' : 'x64';
   const builder = join(fetchNode(hostProcessor), 'bin/node');
   const node = fetchNode(processor);
-  const run = (...words: string[]) => execFileSync(builder, words, { cwd: folder, stdio: 'pipe' });
   // Give the main script a relative file name. Node stores that name in the executable, which must not contain a path
   // of the build machine.
   const main = 'kp2pcm.cjs';
@@ -64,7 +59,8 @@ export function writeStandaloneExecutable(
   writeFileSync(join(folder, main), mainScript);
   const settings = {
     main,
-    output: 'blob',
+    executable: 'stripped-node',
+    output: resolve(target),
     assets: { 'kp2pcm.html': resolve(dist, 'kp2pcm.html') },
     disableExperimentalSEAWarning: true,
     // V8's code cache saves a fifth of the run time, but works only on the processor type on which it was built.
@@ -73,12 +69,10 @@ export function writeStandaloneExecutable(
     execArgvExtension: 'none',
   };
   writeFileSync(join(folder, 'settings.json'), JSON.stringify(settings));
+  const stripped = stripSymbols(readFileSync(join(node, 'bin/node')));
+  writeFileSync(join(folder, settings.executable), stripped, { mode: 0o755 });
   // A fixed random seed makes V8's code cache identical in every build.
-  run('--random-seed=1', '--experimental-sea-config', 'settings.json');
-  writeFileSync(target, stripSymbols(readFileSync(join(node, 'bin/node'))), { mode: 0o755 });
-  const inject = `require(process.argv[1]).inject(process.argv[2], 'NODE_SEA_BLOB', fs.readFileSync('blob'), {
-    sentinelFuse: 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2' })`;
-  run('-e', inject, fetchPackage(folder, 'postject', postjectVersion, postjectSum), resolve(target));
+  execFileSync(builder, ['--random-seed=1', '--build-sea', 'settings.json'], { cwd: folder, stdio: 'pipe' });
   return readFileSync(join(node, 'LICENSE'), 'utf8');
 }
 

@@ -9,7 +9,7 @@ export function memoryFileTree(files: ReadonlyMap<string, FileContent>): FileTre
     const names = path.split('/');
     for (let depth = names.length - 1; depth >= 0; depth--) {
       const directory = names.slice(0, depth).join('/') || (depth > 0 ? '/' : '');
-      directories.set(directory, (directories.get(directory) ?? new Set()).add(names[depth] ?? ''));
+      directories.getOrInsert(directory, new Set()).add(names[depth] ?? '');
     }
   }
   const isDirectory = (path: string) => directories.has(path);

@@ -162,7 +162,7 @@ function matchInstancesAcrossNodes(configurations: readonly NodeConfiguration[])
         (nodeIndex === 0 ? undefined : findSameInstanceOnOtherNodes(index, isExcluded, keys)) ?? [];
       allMatches.add(matchingInstances);
       matchingInstances.push({ node, configured: instance });
-      for (const { key } of keys) index.set(key, (index.get(key) ?? new Set()).add(matchingInstances));
+      for (const { key } of keys) index.getOrInsert(key, new Set()).add(matchingInstances);
     }
   }
   return [...allMatches].flatMap((members) => {
@@ -236,9 +236,8 @@ function mergeVipsAcrossNodes(members: Members): FailoverAddress[] {
     for (const address of configured.addresses) {
       const text = toIpAddressKey(address.address);
       const device = address.device ?? configured.interface.value ?? '';
-      const devices = interfaces.get(text) ?? [];
+      const devices = interfaces.getOrInsert(text, []);
       if (!devices.includes(device)) devices.push(device);
-      interfaces.set(text, devices);
       // Build a key that identifies this VIP on all nodes. A node may have the same address on several interfaces, so
       // the key is the address plus a number: 0 for its first interface, 1 for its second. Interface names would not
       // work, because eth0 on one node may be ens3 on another.

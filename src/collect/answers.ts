@@ -40,7 +40,7 @@ export type FileAnswer = Uint8Array | (typeof refusals)[number];
 
 function decodeBase64(text: string): Uint8Array | undefined {
   try {
-    return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
+    return Uint8Array.fromBase64(text);
   } catch {
     return undefined;
   }

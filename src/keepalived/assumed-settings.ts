@@ -81,7 +81,7 @@ export function mergeAssumedSettings(
   const nodesBySetting = new Map<string, string[]>();
   for (const { name, text } of readings)
     for (const setting of listComparedSettings(text.logical))
-      nodesBySetting.set(setting, [...(nodesBySetting.get(setting) ?? []), name]);
+      nodesBySetting.getOrInsert(setting, []).push(name);
   return [...nodesBySetting]
     .sort(([one], [other]) => compareText(one, other))
     .flatMap(([setting, nodes]) =>

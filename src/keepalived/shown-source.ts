@@ -84,7 +84,7 @@ function createSecretMasker(configurations: readonly NodeConfiguration[]): (line
   const lengths = new Map<string, Set<number>>();
   for (const secret of secrets) {
     const head = secret.slice(0, shortestSecret);
-    lengths.set(head, (lengths.get(head) ?? new Set()).add(secret.length));
+    lengths.getOrInsert(head, new Set()).add(secret.length);
   }
   const longestFirst = new Map([...lengths].map(([head, some]) => [head, [...some].sort((a, b) => b - a)]));
   const heads = [...lengths.keys()];

@@ -6,9 +6,7 @@ const lookupTableCache = new WeakMap<PlanBody, ReturnType<typeof buildResourceLo
 
 /** Returns lookup tables and filtered lists of a plan's resources. The result is cached for each plan. */
 export function getResourceLookupTables(plan: PlanBody): ReturnType<typeof buildResourceLookupTables> {
-  const contents = lookupTableCache.get(plan) ?? buildResourceLookupTables(plan);
-  lookupTableCache.set(plan, contents);
-  return contents;
+  return lookupTableCache.getOrInsertComputed(plan, buildResourceLookupTables);
 }
 
 /** Returns the set of resource agents that a plan uses. */

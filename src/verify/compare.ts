@@ -61,7 +61,7 @@ function parseStartedResources(status: string): Map<string, string[]> {
       /^[\s*|]*(\S+)\s+\((?:ocf|systemd|service|lsb):[^)]*\):\s+Started\s+(.*)$/.exec(line) ?? [];
     if (resource === undefined || where === undefined) continue;
     const nodes = where.replace(/\(.*?\)/g, ' ').split(/[\s[\],]+/);
-    found.set(resource, [...(found.get(resource) ?? []), ...nodes.filter((word) => word !== '')]);
+    found.getOrInsert(resource, []).push(...nodes.filter((word) => word !== ''));
   }
   return found;
 }

@@ -36,7 +36,7 @@ export function setNodeAttributes(cib: string, node: string, attributes: Attribu
 }
 
 function buildRegexForNodeStateElement(node: string): RegExp {
-  const name = quoteXml(node).replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const name = RegExp.escape(quoteXml(node));
   // The regular expression must be non-greedy. Otherwise it would run past an empty <node_state/> and include the next
   // node.
   return new RegExp(`<node_state [^>]*uname=${name}[^>]*?(?:/>|>[\\s\\S]*?</node_state>)`);

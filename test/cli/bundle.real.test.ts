@@ -167,15 +167,16 @@ describe.skipIf(process.platform !== 'linux')('the built kp2pcm command on other
     return join(place, 'node_modules', program, 'bin/node');
   };
 
-  it('names the cause and the remedy on Node.js 18, which Debian 12 has', () => {
+  // Debian 11 and Ubuntu 22.04 have Node 12.
+  it.each(['12', '24'])('names the cause and the remedy on Node.js %s', (release) => {
     const words = [join(dist, 'kp2pcm.cjs'), ...sample];
-    const { status, stdout, stderr } = spawnSync(installNode('18'), words, { encoding: 'utf8', env });
+    const { status, stdout, stderr } = spawnSync(installNode(release), words, { encoding: 'utf8', env });
     expect([status, stdout]).toEqual([4, '']);
-    expect(stderr).toMatch(/^kp2pcm: Node 26 or later is required, but \S+ is Node 18\.[\d.]+ Update Node/);
+    expect(stderr).toMatch(/^kp2pcm: Node 26 or later is required, but \S+ is Node [\d.]+ Update Node/);
   });
 
-  // The CI recipes of 0.9.1 use Node 22. KP2PCM_ALL adds the oldest and the latest release that package.json allows.
-  it.each(runsEverything ? ['22', '26.0.0', 'latest'] : ['22'])(
+  // These are the oldest and the latest release that package.json allows.
+  it.each(runsEverything ? ['26.0.0', 'latest'] : ['26.0.0'])(
     'prints the same plans on Node.js %s',
     async (release) => {
       const node = installNode(release);

@@ -3,8 +3,9 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import ts from 'typescript6';
+import * as ts from 'typescript/ast';
 import { createEsbuildTemplatePlugin } from '../../build/esbuild-plugin.mjs';
+import { mapSyntaxTrees } from '../syntax-tree.ts';
 
 const root = join(import.meta.dirname, '../..');
 
@@ -18,18 +19,19 @@ export function listFunctionsWithSuggestions(): string[] {
       )
       .map((path) => join(root, folder, path)),
   );
-  return files.flatMap((file) => {
-    const text = readFileSync(file, 'utf8');
-    if (!text.includes('suggestion')) return [];
+  const sources = files
+    .map((path) => ({ path, text: readFileSync(path, 'utf8') }))
+    .filter(({ text }) => text.includes('suggestion'));
+  return mapSyntaxTrees(sources, (tree, { path }) => {
     const found = new Set<string>();
     const visit = (node: ts.Node, enclosingFunction: string): void => {
       const name =
         ts.isFunctionDeclaration(node) || ts.isMethodDeclaration(node) ? node.name?.getText() : undefined;
       const isProperty = ts.isPropertyAssignment(node) || ts.isShorthandPropertyAssignment(node);
       if (isProperty && node.name.getText() === 'suggestion') found.add(enclosingFunction);
-      ts.forEachChild(node, (child) => visit(child, name ?? enclosingFunction));
+      node.forEachChild((child) => visit(child, name ?? enclosingFunction));
     };
-    visit(ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true), file);
+    visit(tree, path);
     return [...found];
   });
 }

@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import ts from 'typescript6';
+import * as ts from 'typescript/ast';
 import { createEsbuildTemplatePlugin } from '../../build/esbuild-plugin.mjs';
+import { mapSyntaxTrees } from '../syntax-tree.ts';
 
 interface CountedSources {
   /** The number of function calls and loop iterations that the instrumented code has executed so far. */
@@ -42,7 +43,7 @@ export async function importKp2pcmWithStepCounter(): Promise<CountedSources> {
   }
 }
 
-function insertStepCounters(code: string): string {
+function listInsertions(tree: ts.Node) {
   const insertions: { readonly at: number; readonly text: string }[] = [];
   const visit = (node: ts.Node): void => {
     const body =
@@ -54,9 +55,14 @@ function insertStepCounters(code: string): string {
       const [open, close] = ts.isStatement(body) ? ['{countedSteps++;', '}'] : ['(countedSteps++,', ')'];
       insertions.push({ at: body.getStart(), text: open }, { at: body.end, text: close });
     }
-    ts.forEachChild(node, visit);
+    node.forEachChild(visit);
   };
-  visit(ts.createSourceFile('sources.js', code, ts.ScriptTarget.Latest, true));
+  visit(tree);
+  return insertions;
+}
+
+function insertStepCounters(code: string): string {
+  const insertions = mapSyntaxTrees([{ path: 'sources.js', text: code }], listInsertions);
   let [instrumentedCode, from] = ['let countedSteps = 0;', 0];
   for (const { at, text } of insertions.sort((a, b) => a.at - b.at)) {
     instrumentedCode += code.slice(from, at) + text;

@@ -138,11 +138,7 @@ export function createDiskFileTree(options: DiskFileTreeOptions): FileTree {
       : content;
   };
   return {
-    read(path) {
-      const content = contents.get(path) ?? read(path);
-      contents.set(path, content);
-      return content;
-    },
+    read: (path) => contents.getOrInsertComputed(path, read),
     match(pattern) {
       const unreadableDirectories: string[] = [];
       const found = findPathsMatchingGlob(pattern, {

@@ -15,7 +15,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { mayHaveBeenEditedByHand } from '../../earlier-releases/directories-without-checksums.ts';
 import { gitAttributesName, isUnmodifiedGitAttributes } from '../../emit/git-attributes.ts';
 import { type Artefact, type ArtefactName, generatedFileNames } from '../../emit/output-files.ts';
@@ -23,7 +23,6 @@ import { planPageName } from '../../emit/scripts/plan-page.ts';
 import { checksumsFile, checksumsName, computeSha256 } from '../../emit/scripts/scripts.ts';
 import { planFormat } from '../../plan/plan.ts';
 import { tryReadOrUndefined } from '../if-readable.ts';
-import { statIfExists } from './stat-if-exists.ts';
 
 /**
  * The result of writing an output directory. If the kind is not `written`, the directory is unchanged, unless restoring
@@ -68,7 +67,7 @@ export function writeOutputDirectory(
   let firstCreatedDirectory: string | undefined;
   let staging: string | undefined;
   try {
-    firstCreatedDirectory = makeDirectory(directory);
+    firstCreatedDirectory = mkdirSync(directory, { recursive: true });
     const abandoned = findAbandonedStagingDirectories(directory);
     const obsolete = findObsoleteFiles(directory, artefacts);
     const otherFiles = [...artefacts, ...obsolete].filter(
@@ -148,17 +147,6 @@ function isSafeToWriteGitAttributes(directory: string): boolean {
     entry === undefined ||
     (entry.isFile() && isUnmodifiedGitAttributes(tryReadOrUndefined(() => readTextFile(path)) ?? ''))
   );
-}
-
-/**
- * Creates a directory and its missing parents, and returns the topmost directory that it created. Node 22's recursive
- * mkdir is not used, because it hangs for paths in /proc.
- */
-function makeDirectory(directory: string): string | undefined {
-  if (statIfExists(directory)?.isDirectory()) return undefined;
-  const first = dirname(directory) === directory ? undefined : makeDirectory(dirname(directory));
-  mkdirSync(directory);
-  return first ?? directory;
 }
 
 /**

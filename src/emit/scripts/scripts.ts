@@ -1,5 +1,4 @@
 import { sha256 } from '@noble/hashes/sha2.js';
-import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { Plan, PlanFile } from '../../plan/plan.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
 import { formatTerminalSafeJson } from '../../shell/quote-text.ts';
@@ -25,7 +24,7 @@ export const checksumsName = 'kp2pcm.sha256';
 
 /** Returns the SHA-256 checksum of a text in hexadecimal, as sha256sum prints it. */
 export function computeSha256(text: string): string {
-  return bytesToHex(sha256(utf8ToBytes(text)));
+  return sha256(new TextEncoder().encode(text)).toHex();
 }
 
 /**
@@ -135,7 +134,6 @@ const checksumCache = new Map<string, string>();
  * small without a size limit, because most migration plans use the same fixed code.
  */
 function computeChecksumWithCache(text: string): string {
-  const sum = checksumCache.get(text) ?? computeSha256(text);
-  checksumCache.set(text, sum);
+  const sum = checksumCache.getOrInsertComputed(text, computeSha256);
   return sum;
 }

@@ -35,9 +35,7 @@ function findPlacesOfUsers(plan: Plan): Map<string, Place[]> {
   const { byId, setting } = getResourceLookupTables(plan);
   const places = new Map<string, Place[]>();
   const addUser = (id: string, group: string): void => {
-    const known = places.get(id) ?? [];
-    known.push(...(byId.get(group)?.origin.from ?? []));
-    places.set(id, known);
+    places.getOrInsert(id, []).push(...(byId.get(group)?.origin.from ?? []));
   };
   for (const constraint of plan.constraints)
     if ('attribute' in constraint)

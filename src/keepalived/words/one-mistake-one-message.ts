@@ -203,8 +203,7 @@ export function mergeRedundantMessages(diagnostics: readonly Diagnostic[]): Diag
       explanatoryCodes.has(code) || fatalCodes.has(code) || rootCauseCodes.has(code) || suggestion,
   );
   for (const diagnostic of preferredMessages) {
-    for (const line of listSourceLinesCoveredBy(diagnostic.at))
-      lines.set(line, [...(lines.get(line) ?? []), diagnostic]);
+    for (const line of listSourceLinesCoveredBy(diagnostic.at)) lines.getOrInsert(line, []).push(diagnostic);
   }
   const [, ...templates] = diagnostics.filter(({ code }) => code === templateCode);
   const notes = templates.map(({ summary, at }) => ({ text: summary, ...(at && { at }) }));

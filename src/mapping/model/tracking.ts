@@ -84,9 +84,7 @@ export type TrackEffect = Omit<ObjectEntry, 'from'> & {
  * For tracked files and BFD sessions, the effective weights were already computed when keepalived.conf was read.
  */
 export function getEffectiveTrackEntries(group: FailoverGroup) {
-  const entries = trackings.get(group) ?? computeEffectiveTrackEntries(group);
-  trackings.set(group, entries);
-  return entries;
+  return trackings.getOrInsertComputed(group, computeEffectiveTrackEntries);
 }
 
 /** Returns the names of the objects of these kinds that any of the groups tracks. A name can appear several times. */
