@@ -84,6 +84,8 @@ export function collectMessageCodes(...findings: readonly Finding[]): ReadonlySe
 export interface Note {
   readonly text: string;
   readonly at?: Span;
+  /** True if the note only names another place to which the message applies. */
+  readonly isOnlyPlace?: true;
 }
 
 /**
@@ -94,6 +96,12 @@ export interface Note {
  */
 export type WarningEffect =
   'failover-is-lost' | 'only-weight-counts' | 'vips-fail-back' | 'problem-remains' | 'problem-may-end';
+
+/**
+ * The places on the nodes that control Keepalived, which preflight accepts together with their warning. Each is
+ * FILE:LINE. A dependency is FILE:LINE=UNIT, because its line can name several units.
+ */
+export type ControlPlaces = readonly string[];
 
 /** A message from any stage of the program. `src/diagnostics` formats it for users. */
 export interface Diagnostic {
@@ -114,6 +122,7 @@ export interface Diagnostic {
   /** True if the user does not have to act on the message. `kp2pcm FILES…` hides such messages on the terminal. */
   readonly isMinor?: true;
   readonly effect?: WarningEffect;
+  readonly controls?: ControlPlaces;
 }
 
 /** A result together with the messages that arose while computing it. The value is present even after errors. */
@@ -133,6 +142,7 @@ export interface ReportDetails {
   readonly after?: string | undefined;
   readonly isMinor?: boolean;
   readonly effect?: WarningEffect | undefined;
+  readonly controls?: ControlPlaces;
   readonly at?: Span | undefined;
   readonly notes?: readonly Note[] | undefined;
   readonly help?: string | undefined;
@@ -161,6 +171,7 @@ export function report(finding: Finding, details: ReportDetails): Diagnostic {
     ...(isOfToday && { isOfToday: true }),
     ...(details.isMinor && { isMinor: true }),
     ...(details.effect && { effect: details.effect }),
+    ...(details.controls && { controls: details.controls }),
   };
 }
 

@@ -97,7 +97,7 @@ export function toJsonDiagnostic(diagnostic: Diagnostic): Diagnostic {
     summary,
     ...(detail !== undefined && { detail }),
     ...(at !== undefined && { at }),
-    notes,
+    notes: notes.map(({ isOnlyPlace: _, ...note }) => note),
     ...(help !== undefined && { help }),
     ...(suggestion !== undefined && { suggestion }),
   };

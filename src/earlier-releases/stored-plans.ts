@@ -1,6 +1,7 @@
 // A stored plan.json has the current format version, but may lack fields that were added later. Whatever reads one calls
 // upgradeStoredPlan, so that no other code needs to know which release wrote it.
 import type { CheckOffer, Plan, Resource } from '../plan/plan.ts';
+import { addFactsFromSentences } from './facts-in-sentences.ts';
 import { addEffectToStoredWarning, recoverWarningsOfStoredPlan } from './stored-warnings.ts';
 
 /** Up to 0.9.1, a plan offered to replace a ping check, and named its host. Such an offer is void. */
@@ -9,7 +10,7 @@ type StoredPlan = Omit<Plan, 'offers'> & { readonly offers?: readonly (CheckOffe
 /** Brings a plan of any release to today's form. A plan that has this form keeps its contents. */
 export function upgradeStoredPlan(stored: StoredPlan): Plan {
   const { secrets = [], colocations = [], orders = [], fencingLevels = [], alerts = [], offers } = stored;
-  return {
+  return addFactsFromSentences({
     ...stored,
     ...{ secrets, colocations, orders, fencingLevels, alerts },
     // Before 0.3.0, there was only the fast profile.
@@ -17,7 +18,7 @@ export function upgradeStoredPlan(stored: StoredPlan): Plan {
     resources: stored.resources.map(renameAgent),
     ...(Array.isArray(offers) && { offers: offers.filter((offer) => offer?.host === undefined) }),
     ...(stored.unreadScripts === undefined && recoverFactsOfVerdict(stored)),
-  };
+  });
 }
 
 /** Some builds of 0.2.0 had other names for two agents. */

@@ -132,8 +132,8 @@ export function buildPlan(
       ...(companion ? warnOfShortFailureTimeouts(value, companion) : []),
       ...reportValuesNotStorableInCib(value),
       ...warnOfSystemdUnitsThatNeverFail(value, cluster.configurations),
-      ...createManualStepsForUntranslatedLines(value.fates).map(({ title, instruction, from: [first] }) =>
-        reportManualStep(title.replace('Carry over ', ''), instruction, convertLineAndColumnToRange(first)),
+      ...listUntranslatedLines(value.fates).map(({ subject, instruction, from: [first] }) =>
+        reportManualStep(subject, instruction, convertLineAndColumnToRange(first)),
       ),
     ],
   };
@@ -376,14 +376,22 @@ function summariseResourceGroupForPlan(group: MovingGroup): PlanInstance {
  * carry over. Lines with the same instruction share one step.
  */
 function createManualStepsForUntranslatedLines(outcomes: readonly Fate[]): ManualStep[] {
+  return listUntranslatedLines(outcomes).map(({ subject, instruction, from }) => ({
+    title: `Carry over ${subject}`,
+    instruction,
+    when: 'before',
+    from,
+  }));
+}
+
+function listUntranslatedLines(outcomes: readonly Fate[]) {
   const manualLines = outcomes.filter(({ fate, rule }) => fate === 'manual' && rule === defaultRuleName);
   const byInstruction = groupByKey(manualLines, ({ reason, wayOut }) => `${reason} ${wayOut}`);
   return [...byInstruction].map(([instruction, lines]) => {
     const [first = '', ...others] = new Set(lines.map(({ path }) => path));
     return {
-      title: `Carry over ${first}${others.length > 0 ? ` and ${others.length} more` : ''}`,
+      subject: `${first}${others.length > 0 ? ` and ${others.length} more` : ''}`,
       instruction,
-      when: 'before',
       from: lines.map(({ file, line, column }) => ({ file, line, column })),
     };
   });

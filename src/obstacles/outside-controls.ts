@@ -5,7 +5,6 @@ import { groupByKey } from '../collections/group-by-key.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import type { KeepalivedControl } from '../keepalived/node-facts.ts';
 import { standbyProgram } from '../keepalived/scripts/line-edits.ts';
-import { describeControlPlaces } from '../plan/control-places.ts';
 import type { ManualStep, Plan } from '../plan/plan.ts';
 import { joinWithAnd } from '../text/phrases.ts';
 import { obstacleFindings } from './findings.ts';
@@ -14,6 +13,17 @@ const listControls = (configurations: readonly NodeConfiguration[]) =>
   configurations.flatMap(({ node, facts }) =>
     (facts?.controls ?? []).map((control) => ({ ...control, node })),
   );
+
+type ControlOnNode = KeepalivedControl & { readonly node: string };
+
+const formatPlace = ({ file, line }: KeepalivedControl): string => `${file}:${line}`;
+
+function describeControlPlaces(controls: readonly ControlOnNode[]): string {
+  const places = [...groupByKey(controls, formatPlace)].map(
+    ([place, found]) => `${place} on ${joinWithAnd([...new Set(found.map(({ node }) => node))])}`,
+  );
+  return `See ${places.join(', ')}.`;
+}
 
 /** Lists the tasks for the jobs that the search cannot judge. They are no warnings, because most such jobs are harmless. */
 export function listStepsForJobs(configurations: readonly NodeConfiguration[]): ManualStep[] {
@@ -49,9 +59,7 @@ export function warnOfOutsideControls(
     controls.map((one) => (isStart(one.kind) && jobs.has(one.file) ? { ...one, kind: 'job' } : one)),
     ({ kind, subject, file }) => `${kind} ${subject} ${file}`,
   );
-  return [...alike.values()].flatMap(
-    (same) => warnOfControl(same[0], describeControlPlaces(same), hasStandby) ?? [],
-  );
+  return [...alike.values()].flatMap((same) => warnOfControl(same, hasStandby) ?? []);
 }
 
 const isStart = (kind: string): boolean => kind === 'revives' || kind === 'boots';
@@ -74,15 +82,18 @@ track_script { # in each vrrp_instance
 }
 
 function warnOfControl(
-  { kind, subject = 'SERVICE', file }: KeepalivedControl,
-  places: string,
+  same: readonly [ControlOnNode, ...ControlOnNode[]],
   hasStandby: boolean,
 ): Diagnostic | undefined {
+  const [{ kind, subject = 'SERVICE', file }] = same;
+  const places = describeControlPlaces(same);
+  const controls = [...new Set(same.map(formatPlace))];
   const detail = `With Pacemaker, that moves no VIP, so this failover is lost. ${places}`;
   if (kind === 'job')
     return report(obstacleFindings.stoppedFromOutside, {
       summary: `a job stops Keepalived in ${file}`,
       detail,
+      controls,
       help: adviseCheckOfUnit(
         subject,
         `It must test the same as the job. Then remove the job. ${lastSteps}. ${plannedWork}`,
@@ -92,6 +103,7 @@ function warnOfControl(
     return report(obstacleFindings.stoppedFromOutside, {
       summary: `systemd stops Keepalived together with ${subject}`,
       detail,
+      controls: controls.map((place) => `${place}=${subject}`),
       help: adviseCheckOfUnit(subject, lastSteps),
     });
   if (kind === 'requires')
@@ -104,6 +116,7 @@ function warnOfControl(
     return report(obstacleFindings.returnIsLost, {
       summary: `${kind === 'restart' ? `Restart=${subject}` : file} restarts Keepalived after a script has stopped it`,
       detail: `In the cluster, that node stays on standby until you let it in. ${places}`,
+      controls,
       help: `let a check fail with exit 1 in place of the stop, and track it in each vrrp_instance without a weight. ${kind === 'revives' ? 'Then remove the job. ' : ''}${lastSteps}`,
     });
   if (!isStart(kind)) return undefined;

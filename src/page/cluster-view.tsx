@@ -283,9 +283,7 @@ function deduplicateSimulatedFailures(failures: readonly Change[]): Change[] {
 const shownGroups = 5;
 
 function EventSummary({ step }: { readonly step: SimulatedStep }) {
-  const moved = step.groups.filter(({ keepalived, pacemaker }) =>
-    [keepalived, pacemaker].some(({ sentence }) => !sentence.startsWith('keeps')),
-  );
+  const moved = step.groups.filter(({ keepalived, pacemaker }) => !keepalived.isKept || !pacemaker.isKept);
   const described = moved.length > 0 ? moved : step.groups.slice(0, 1);
   return (
     <div class="event">

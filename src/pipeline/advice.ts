@@ -5,11 +5,11 @@ import { nodeNameOfDirectory, nodeNameOfFile } from '../cluster/node-name.ts';
 import { listLossesOfAvailability } from '../emit/report/gain-and-cost/costs.ts';
 import { listNewAbilities } from '../emit/report/gain-and-cost/gains.ts';
 import { listOptionsAgainstSplitBrain } from '../emit/report/gain-and-cost/options.ts';
+import type { Point } from '../emit/report/gain-and-cost/point.ts';
 import { negligibleMs } from '../emit/report/gain-and-cost/point.ts';
 import { judgePlan, listOpenRisks } from '../emit/report/gain-and-cost/verdict.ts';
 import type { NodeInput } from '../keepalived/node-input.ts';
 import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-findings.ts';
-import { failbackTaskTitle } from '../mapping/script-services/outcomes/keepalived-in-script.ts';
 import { scriptFindings } from '../mapping/script-services/outcomes/script-findings.ts';
 import { type Advice, thirdMachine } from '../plan/advice.ts';
 import { buildDefaultClusterName } from '../plan/cluster-name.ts';
@@ -93,10 +93,8 @@ function describeOptions(words: readonly string[], plan: Plan, advised: Plan, in
     command: formatAdvisedCommand(listOptionsOfPlan(plan, input), words, listFileArguments(input.nodes)),
     costs: [
       ...listNewWarnings(plan, advised).map(({ summary, code }) => `${summary} (${code}).`),
-      ...advised.manualSteps.flatMap(({ title, instruction }) =>
-        title === failbackTaskTitle && !plan.manualSteps.some((step) => step.title === title)
-          ? instruction
-          : [],
+      ...advised.manualSteps.flatMap(({ kind, instruction }) =>
+        kind === 'failback' && !plan.manualSteps.some((step) => step.kind === kind) ? instruction : [],
       ),
       ...listLossesOfAvailability(advised).flatMap((cost) =>
         known.has(identifyCost(cost)) ? [] : cost.text,
@@ -120,16 +118,16 @@ export function formatAdvisedCommand(
   return ['kp2pcm', ...kept, ...advised, '-o', output, ...separator, ...files].map(quoteText).join(' ');
 }
 
-/** One cost can have several wordings. But a label such as "needs …" omits the services that stop with the VIPs. */
-const identifyCost = ({ label, text }: { readonly label: string; readonly text: string }): string =>
-  label.startsWith('needs') ? text : label;
+/** One cost can have several wordings. But the label of a need for nodes omits the services that stop with the VIPs. */
+const identifyCost = ({ kind, label, text }: Point): string =>
+  kind === 'needs-majority' || kind === 'needs-both-nodes' ? text : label;
 
 const deviceWords = ['--quorum-device', thirdMachine];
 const deviceOptions: TranslateOptions = { quorumDevice: thirdMachine };
 
 function proposeQuorum(plan: Plan): Candidate[] {
   const labels = listOptionsAgainstSplitBrain(plan).map(({ label }) => label);
-  const hasEffect = (advised: Plan) => listNewAbilities(advised).some(({ label }) => label === 'quorum');
+  const hasEffect = (advised: Plan) => listNewAbilities(advised).some(({ kind }) => kind === 'quorum');
   const need = 'protection from split brain';
   if (labels.includes('--quorum stop'))
     return [{ words: ['--quorum', 'stop'], options: { quorum: 'stop' }, need, hasEffect }];

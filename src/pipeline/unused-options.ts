@@ -1,6 +1,5 @@
 import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
 import { unusedInputFindings } from '../diagnostics/unused-input-findings.ts';
-import { isRenamedPingCheck } from '../mapping/script-services/choice/ping-checks.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { TranslateOptions } from '../plan/translate-options.ts';
@@ -37,9 +36,7 @@ const managedServiceRules: readonly string[] = ['managed-service', 'notified-ser
 /** Reports each option that applies to nothing in this configuration. */
 export function reportOptionsWithoutEffect(plan: Plan, options: TranslateOptions): Diagnostic[] {
   const { primitives } = getResourceLookupTables(plan);
-  const replacesScript = primitives.some(
-    (primitive) => managedServiceRules.includes(primitive.origin.rule) || isRenamedPingCheck(primitive),
-  );
+  const replacesScript = primitives.some(({ origin }) => managedServiceRules.includes(origin.rule));
   const candidates = [
     {
       option: '--manage-services',

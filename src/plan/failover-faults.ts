@@ -16,7 +16,7 @@ export function mergeDuplicateKeepalivedProblems(diagnostics: readonly Diagnosti
     if (!diagnostic.isOfToday) return diagnostic;
     const duplicateNotes = others
       .get(diagnostic)
-      ?.map(({ at }) => ({ text: 'the same here', ...(at && { at }) }));
+      ?.map(({ at }) => ({ text: 'the same here', isOnlyPlace: true as const, ...(at && { at }) }));
     return duplicateNotes ? { ...diagnostic, notes: [...diagnostic.notes, ...duplicateNotes] } : [];
   });
 }

@@ -1,4 +1,4 @@
-import type { Span, WarningEffect } from '../../grammar/source/diagnostic.ts';
+import type { ControlPlaces, Span, WarningEffect } from '../../grammar/source/diagnostic.ts';
 import type { Release } from '../../grammar/source/release.ts';
 import type { Advice, ServiceCheck } from './advice.ts';
 import type { SecretsOfCommands } from './command-with-secrets.ts';
@@ -339,6 +339,7 @@ export interface PlanWarning {
   /** True if the problem already affects failover under Keepalived. */
   readonly isExisting?: true;
   readonly effect?: WarningEffect;
+  readonly controls?: ControlPlaces;
   /** The reason with which kp2pcm.yaml accepts the warning. */
   readonly accepted?: string;
   readonly from: readonly Place[];
@@ -428,6 +429,10 @@ export interface PlanNode {
 
 /** A task that the administrator must do manually before or after the migration. */
 export interface ManualStep {
+  /** Identifies the tasks on which other parts of the output depend. */
+  readonly kind?: 'fencing' | 'failback' | 'nfs-server' | 'edit-notify-scripts' | 'create-resource';
+  /** The ID of the resource that the user must create. */
+  readonly resource?: string;
   /** A short heading for the task. */
   readonly title: string;
   /** A description of what to do, and of what happens if the task is skipped. */
@@ -533,6 +538,8 @@ export interface ClusterSettings {
    * number of nodes.
    */
   readonly tokenMs: number;
+  /** True if kp2pcm.yaml sets the token timeout. */
+  readonly isTokenSet?: true;
   /** Corosync's `hold` in milliseconds: how long an idle node keeps the token. Absent if Corosync chooses it. */
   readonly tokenHoldMs?: number;
   /** The expected time from an unexpected node failure until another node holds the VIPs, in milliseconds. */

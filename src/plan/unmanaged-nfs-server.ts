@@ -2,11 +2,9 @@ import { getResourceLookupTables } from './contents.ts';
 import type { Plan } from './plan.ts';
 import { unwrapAgent } from './wrapped-agents.ts';
 
-/** The title of the manual step for an NFS server that the user's scripts check or control. */
-export const unmanagedNfsServerTitle = 'Decide whether the cluster should manage the NFS server';
-
+/** True if the user's scripts check or control an NFS server. */
 export function hasUnmanagedNfsServer({ manualSteps }: Pick<Plan, 'manualSteps'>): boolean {
-  return manualSteps.some(({ title }) => title === unmanagedNfsServerTitle);
+  return manualSteps.some(({ kind }) => kind === 'nfs-server');
 }
 
 /** Lists the directories that the cluster exports, but that are on none of the file systems that it mounts. */

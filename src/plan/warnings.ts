@@ -1,4 +1,4 @@
-import type { Diagnostic, Note, Span } from '../../grammar/source/diagnostic.ts';
+import type { Diagnostic, Span } from '../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../collections/group-by-key.ts';
 import { findAcceptedWarnings } from '../companion/accepted.ts';
 import type { AcceptedMessage } from '../companion/companion.ts';
@@ -28,10 +28,10 @@ function mergeEqualWarnings(
   accepted: string | undefined,
 ): PlanWarning {
   const [first] = same;
-  const { code, summary, detail, isOfToday, effect } = first;
+  const { code, summary, detail, isOfToday, effect, controls } = first;
   const help = describeRemedy(first);
   const allNotes = same.flatMap(({ notes }) => notes);
-  const facts = allNotes.filter((note) => !namesOnlyAnotherPlace(note));
+  const facts = allNotes.filter(({ isOnlyPlace }) => !isOnlyPlace);
   const notes = [...groupByKey(facts, ({ text }) => text)].map(([text, equal]) => ({
     text,
     from: listPlaces(equal),
@@ -44,12 +44,11 @@ function mergeEqualWarnings(
     ...(notes.length > 0 && { notes }),
     ...(isOfToday && { isExisting: true }),
     ...(effect && { effect }),
+    ...(controls && { controls }),
     ...(accepted !== undefined && { accepted }),
-    from: listPlaces([...same, ...allNotes.filter(namesOnlyAnotherPlace)]),
+    from: listPlaces([...same, ...allNotes.filter(({ isOnlyPlace }) => isOnlyPlace)]),
   };
 }
-
-const namesOnlyAnotherPlace = ({ text }: Note): boolean => /^the same (?:applies )?here$/.test(text);
 
 function listPlaces(items: readonly { readonly at?: Span }[]): Place[] {
   return items.flatMap(({ at }) => (at ? toSourcePosition(at) : []));
@@ -64,4 +63,8 @@ function describeRemedy({ help, suggestion }: Diagnostic): string | undefined {
 /** Returns the warnings with one of the codes, whether they are accepted or not. */
 export function findWarnings(plan: Plan, ...codes: readonly string[]): PlanWarning[] {
   return (plan.warnings ?? []).filter(({ code }) => codes.includes(code));
+}
+
+export function listAcceptedControls({ warnings = [] }: Plan): string[] {
+  return warnings.flatMap(({ accepted, controls = [] }) => (accepted === undefined ? [] : controls));
 }

@@ -65,8 +65,15 @@ export interface Survey {
   readonly skipped: readonly SkippedHost[];
 }
 
-/** Reads the configuration of one host, or returns the reason why the survey skips the host. */
-export function readHostConfiguration(file: HostFile, input: TranslateInput): SurveyedHost | SkippedHost {
+/**
+ * Reads the configuration of one host, or returns the reason why the survey skips the host.
+ * @param explainMissingInstance Returns the end of the reason for a complete configuration without a vrrp_instance.
+ */
+export function readHostConfiguration(
+  file: HostFile,
+  input: TranslateInput,
+  explainMissingInstance = (): string => '',
+): SurveyedHost | SkippedHost {
   const { configurations, unread } = readNodeConfigurations(input);
   const [configuration] = configurations;
   if (!configuration || hasErrors(unread))
@@ -76,7 +83,9 @@ export function readHostConfiguration(file: HostFile, input: TranslateInput): Su
     };
   const { instances, secrets, lacksFiles } = configuration;
   if (instances.length > 0) return { file, node: file.name, instances, secrets };
-  const hint = lacksFiles ? ', and included files are missing: fetch all of /etc/keepalived' : '';
+  const hint = lacksFiles
+    ? ', and included files are missing: fetch all of /etc/keepalived'
+    : explainMissingInstance();
   return { ...file, reason: `the configuration has no vrrp_instance${hint}` };
 }
 

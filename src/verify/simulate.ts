@@ -59,12 +59,17 @@ function findRelatedConfigMistakes(
 /**
  * Describes on which nodes Keepalived or Pacemaker runs a group of VIPs, and the priorities or scores that led to this.
  */
+/** Stands in place of the score of a node. */
+const nodeIsDown = 'is down';
+
 interface VipPlacement {
   readonly nodes: readonly string[];
   /** For each node, either its score (`150 − 60 = 90`) or the reason why it cannot hold the VIPs (`is down`). */
   readonly scores: ReadonlyMap<string, string>;
   /** The result in words, for example `moves the VIPs to lb2 within 4.6 s: lb2 has 100, lb1 has 150 − 60 = 90`. */
   readonly sentence: string;
+  /** True if one node has held the VIPs before, and still does. */
+  readonly isKept: boolean;
 }
 
 export interface SimulatedGroup {
@@ -239,7 +244,7 @@ function describeWhereVipsRun(
   // If the active node has died and no other node can take over, the VIPs are down immediately.
   const delayText = isSame
     ? ''
-    : currentNodes.length === 0 && previousNodes.every((node) => scoreTextsByNode.get(node) === 'is down')
+    : currentNodes.length === 0 && previousNodes.every((node) => scoreTextsByNode.get(node) === nodeIsDown)
       ? ' at once'
       : reactionTime;
   const sortedScores = [...scoreTextsByNode].sort(
@@ -252,6 +257,7 @@ function describeWhereVipsRun(
   return {
     nodes: currentNodes,
     scores: scoreTextsByNode,
+    isKept: isSame && currentNodes.length === 1,
     sentence: `${describe(previousNodes, currentNodes)}${delayText}: ${reasons.join(', ')}`,
   };
 }
@@ -283,7 +289,7 @@ function describePriorities(election: ElectionGroup, conditions: Conditions): Ma
     election.contenders.map((contender) => {
       const { node, members } = contender;
       const [member] = members;
-      if (conditions.away.has(node) || !member) return [node, 'is down'];
+      if (conditions.away.has(node) || !member) return [node, nodeIsDown];
       if (isInFaultState(contender, conditions)) return [node, 'is in FAULT'];
       const total = computeEffectivePriority(election, contender, member, conditions);
       const sum = formatSum(listBasePriorityAndActiveTrackWeights(contender, member, conditions), total);
@@ -296,7 +302,7 @@ function describeLocationScores({ nodes }: Plan, scores?: ReadonlyMap<string, Sc
   return new Map(
     nodes.map(({ name }) => {
       const terms = scores?.get(name);
-      if (!terms) return [name, 'is down'];
+      if (!terms) return [name, nodeIsDown];
       return [name, terms.includes(Number.NEGATIVE_INFINITY) ? 'cannot run the VIPs' : formatSum(terms)];
     }),
   );

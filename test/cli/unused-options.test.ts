@@ -49,7 +49,6 @@ test.each([
     'a track script that checks a service',
     trackCommand('/usr/bin/systemctl is-active haproxy'),
   ],
-  ['--manage-services', 'a track script that runs ping', trackCommand('/usr/bin/ping -c 1 192.0.2.254')],
   ['--manage-services', 'notify scripts that start and stop a service', { lines: notifyLines }],
   ['--lvs ldirectord', 'a virtual server', { before: virtualServer }],
   ['--vmac macvlan', 'use_vmac', { lines: 'use_vmac' }],
@@ -67,3 +66,18 @@ test('--keepalived 2.2 overrides the release that an output directory has record
   expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
   expect((await kp2pcm(['page', '--keepalived', '2.2', 'lb1.conf'])).stdout).toContain('"options":{}');
 });
+
+test.each([
+  ['check-script', '/opt/check'],
+  ['gateway', '/usr/bin/ping -c 1 192.0.2.254'],
+])(
+  'the note about --manage-services appears for the check %s, which it does not replace',
+  async (name, command) => {
+    const before = `vrrp_script ${name} {\nscript "${command}"\n}\n`;
+    const { stderr } = await checkPair(['--manage-services'], {
+      before,
+      lines: `track_script {\n${name}\n}`,
+    });
+    expect(stderr).toContain('note[KP581]: --manage-services has no effect');
+  },
+);

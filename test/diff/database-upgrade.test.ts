@@ -18,9 +18,9 @@ it('an upgrade keeps the longer token of a fenced database', () => {
   expect([plan.cluster.tokenMs, upgraded?.cluster.tokenMs]).toEqual([1600, 3000]);
 });
 
-it('only a change from `prefer: availability` says that a full stop of Redis now needs a command', () => {
-  const earlier: Plan = JSON.parse(JSON.stringify(plan), (key, value) =>
-    key === 'attributes' && value.resource ? { ...value, prefer: 'availability' } : value,
+it('a change to `prefer: data` says that a full stop of Redis now needs a command', () => {
+  const earlier: Plan = JSON.parse(
+    JSON.stringify(plan).replaceAll('"prefer":"data"', '"prefer":"availability"'),
   );
   expect(describeChangedReplication(earlier, plan)).toEqual([expect.stringMatching(/^After a full stop/)]);
   expect(describeChangedReplication(plan, plan)).toEqual([]);

@@ -4,12 +4,17 @@ import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { spawn } from '../nodes/run-command.ts';
 import type { CliIo } from '../session.ts';
 
+/** The exit status of ssh, or what else has ended the connection, if a caller depends on that. */
+type Ending = number | 'timeout' | 'no-password' | 'no-programs' | undefined;
+
 /** The connection to a host has failed. The message is a clause, and `output` is the end of what the host has printed. */
 export class ConnectionError extends Error {
   readonly output: string;
+  readonly ending: Ending;
 
-  constructor(message: string, output: string) {
+  constructor(message: string, output: string, ending?: Ending) {
     super(message);
+    this.ending = ending;
     this.output = output;
   }
 
@@ -21,21 +26,18 @@ export class ConnectionError extends Error {
         detail,
         help: "sudo has the setting requiretty: add the line 'Defaults:USER !requiretty' for this account with visudo",
       };
-    if (this.message === noPrograms)
+    if (this.ending === 'no-programs')
       return {
         detail,
         help: "sudo probably has the setting noexec: add the line 'Defaults:USER !noexec' for this account with visudo",
       };
-    if (this.message === noPassword)
+    if (this.ending === 'no-password')
       return { detail, help: 'run kp2pcm in a terminal, or log in as root or with sudo without a password' };
     if (/\bsudo(?:ers)?\b/.test(this.output))
       return { detail, help: 'log in as root, or with an account that may run bash with sudo: USER@HOST' };
     return { detail, help: `check that this command works: ssh ${destination} bash --version` };
   }
 }
-
-const noPassword = 'sudo needs a password, and none was entered';
-const noPrograms = 'the shell that sudo starts may not run programs';
 
 /**
  * The node gets no terminal, no agent and no X11, whatever ~/.ssh/config says. ssh may still ask for a password.
@@ -92,7 +94,7 @@ export class RemoteShell {
   readonly #child;
   #output = '';
   #errors = '';
-  #failure: string | undefined;
+  #failure: { readonly reason: string; readonly ending: Ending } | undefined;
   #wake = (): void => {};
   /** False if the account is root. */
   usesSudo = false;
@@ -122,7 +124,7 @@ export class RemoteShell {
     child.on('error', () => this.close(`${program} cannot be started`));
     this.ended = new Promise((resolve) => {
       child.on('close', (status, signal) => {
-        this.close(`${program} has ended with ${signal ?? `status ${status}`}`);
+        this.close(`${program} has ended with ${signal ?? `status ${status}`}`, status ?? undefined);
         resolve();
       });
     });
@@ -133,8 +135,8 @@ export class RemoteShell {
   }
 
   /** Ends ssh. A read that finds no more output then throws a ConnectionError with the first reason. */
-  close(reason = 'the connection was closed'): void {
-    this.#failure ??= reason;
+  close(reason = 'the connection was closed', ending?: Ending): void {
+    this.#failure ??= { reason, ending };
     for (const stream of [this.#child.stdin, this.#child.stdout, this.#child.stderr]) stream.destroy();
     this.#child.kill();
     this.#wake();
@@ -145,7 +147,10 @@ export class RemoteShell {
    * @param showsOutput Puts the output into the error. A refused login may give its reason there.
    */
   async readThrough(line: RegExp, timeoutS = answerTimeoutS, showsOutput = false): Promise<string> {
-    const timer = setTimeout(() => this.close(`it has not answered within ${timeoutS} s`), timeoutS * 1000);
+    const timer = setTimeout(
+      () => this.close(`it has not answered within ${timeoutS} s`, 'timeout'),
+      timeoutS * 1000,
+    );
     let passed = '';
     for (;;) {
       const match = line.exec(this.#output);
@@ -156,7 +161,7 @@ export class RemoteShell {
       if (match) return passed;
       if (this.#failure !== undefined) {
         const shown = showsOutput ? (passed + this.#output).slice(-500) : '';
-        throw new ConnectionError(this.#failure, `${shown}\n${this.#errors}`);
+        throw new ConnectionError(this.#failure.reason, `${shown}\n${this.#errors}`, this.#failure.ending);
       }
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -205,7 +210,7 @@ export function createRootLogin(io: CliIo): LogIn {
       const password =
         (attempt === 0 ? passwords.get(account) : undefined) ??
         (await io.askPassword?.(`${refusal}Password for sudo on ${destination}: `));
-      if (password === undefined) shell.close(noPassword);
+      if (password === undefined) shell.close('sudo needs a password, and none was entered', 'no-password');
       else shell.write(`${password}\n`);
       if (password !== undefined) passwords.set(account, password);
     }
@@ -230,8 +235,12 @@ async function leaveSudoStreams(shell: RemoteShell, feeder: number, sudo: number
     return mark === marks.direct;
   } catch (error) {
     // bash exits with 126 if it may not execute a program.
-    if (error instanceof ConnectionError && error.message.endsWith('status 126'))
-      throw new ConnectionError(noPrograms, error.output);
+    if (error instanceof ConnectionError && error.ending === 126)
+      throw new ConnectionError(
+        'the shell that sudo starts may not run programs',
+        error.output,
+        'no-programs',
+      );
     throw error;
   }
 }

@@ -36,14 +36,13 @@ export async function readKeepalivedConfOfHost(file: HostFile, session: Session)
     },
   };
   const hostInput = { ...input, nodes, files };
-  const host = readHostConfiguration(file, hostInput);
-  return { host: 'reason' in host ? addCauseOfMissingInstance(host, hostInput) : host, includedFiles };
+  const host = readHostConfiguration(file, hostInput, () => explainMissingInstance(hostInput));
+  return { host, includedFiles };
 }
 
-/** Adds the mistake that hides a vrrp_instance from Keepalived, if a translation of the file would name one. */
-function addCauseOfMissingInstance(host: SkippedHost, input: TranslateInput): SkippedHost {
-  if (!host.reason.endsWith('no vrrp_instance')) return host;
+/** Names the mistake that hides a vrrp_instance from Keepalived, if a translation of the file would name one. */
+function explainMissingInstance(input: TranslateInput): string {
   const error = translateGiven(input).diagnostics.find(({ severity }) => severity === 'error');
   // The error has a position only if a line of the file is the cause.
-  return error?.at ? { ...host, reason: `${host.reason}: ${error.summary} (line ${error.at.line})` } : host;
+  return error?.at ? `: ${error.summary} (line ${error.at.line})` : '';
 }

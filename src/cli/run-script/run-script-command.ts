@@ -47,7 +47,7 @@ export async function runScriptCommand(session: Session): Promise<CommandResult>
 }
 
 /** A host that answers, but refuses sudo or lacks Python, must not be taken for a node that is down. */
-const isDown = ({ message }: ConnectionError): boolean => /status 255$|not answered/.test(message);
+const isDown = ({ ending }: ConnectionError): boolean => ending === 255 || ending === 'timeout';
 
 function reportUnusableHost(destination: string, error: ConnectionError, help?: string): Diagnostic {
   const summary = `${destination} cannot be used: ${error.message}`;

@@ -31,7 +31,7 @@ import {
 
 /** Thrown if an external program exits with an error. The message contains its output. */
 export class ProgramFailed extends Error {}
-/** Thrown if an external program is not installed. */
+/** Thrown if an external program is not installed. The message is its name. */
 export class ProgramMissing extends ProgramFailed {}
 
 /** Runs a program and returns its standard output. */
@@ -57,9 +57,9 @@ export function createExternalProgramRunner(env: Environment): RunProgram {
     new Promise((resolve, reject) => {
       const handleExit = (error: ExecFileException | null, stdout: string, stderr: string) => {
         if (!error) return resolve(stdout);
-        const Problem = error.code === 'ENOENT' ? ProgramMissing : ProgramFailed;
+        if (error.code === 'ENOENT') return reject(new ProgramMissing(program));
         const output = stderr || stdout || error.message;
-        reject(new Problem(`${program} ${words.join(' ')}: ${output.trim()}`));
+        reject(new ProgramFailed(`${program} ${words.join(' ')}: ${output.trim()}`));
       };
       const options = { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024, env: environment } as const;
       execFile(program, [...words], options, handleExit);

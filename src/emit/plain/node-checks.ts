@@ -2,9 +2,8 @@
 
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
-import { listAcceptedControls } from '../../plan/control-places.ts';
 import type { Plan, Primitive } from '../../plan/plan.ts';
-import { findWarnings } from '../../plan/warnings.ts';
+import { findWarnings, listAcceptedControls } from '../../plan/warnings.ts';
 import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { countCorosyncLinks } from '../commands/commands.ts';

@@ -6,7 +6,7 @@ import { createPlaceFormatter } from './places.ts';
 
 const fencingCode = 'KP303';
 
-const isStepAboutFencing = ({ title }: ManualStep): boolean => title === 'Decide on fencing';
+const isStepAboutFencing = ({ kind }: ManualStep): boolean => kind === 'fencing';
 
 /** Returns the data for the sections "Warnings" and "Accepted warnings" of MIGRATION.md. */
 export function buildWarningSections(plan: Plan) {

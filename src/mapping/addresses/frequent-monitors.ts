@@ -1,8 +1,10 @@
 // Makes Pacemaker notice a missing VIP soon, where the usual 10 s would do harm.
+
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import type { Fate, PlanBody, Primitive } from '../../plan/plan.ts';
 import { ganeshaAgent } from '../model/placed-service.ts';
+import { defaultRuleName } from '../outcomes.ts';
 import { ipAddr2Agent } from './address-agent.ts';
 import { defaultArpCount } from './announcement.ts';
 
@@ -63,8 +65,10 @@ function canRefreshOutlastStart({ attributes }: Primitive): boolean {
 
 /** Adds the shorter interval to each outcome that says how often the monitor repeats the announcement. */
 function explainFrequentAnnouncements(outcome: Fate): Fate {
-  if (!outcome.path.includes('garp_master_') || !outcome.reason.includes('(arp_count_refresh)'))
-    return outcome;
+  const { path, fate, rule } = outcome;
+  // The monitor stands in for the delay only where a rule has found garp_master_refresh too.
+  const isRepeatedDelay = path.endsWith('garp_master_delay') && rule !== defaultRuleName;
+  if (fate !== 'approximate' || !(path.includes('garp_master_refresh') || isRepeatedDelay)) return outcome;
   const addition =
     `With nfs-ganesha, or on an interface that is not tracked, the first VIP is monitored and announced every ${intervalS} s, ` +
     'so that Pacemaker soon notices if it is gone. The additional announcements do no harm.';

@@ -56,6 +56,7 @@ export const failureDetection: Rule = {
     return {
       cluster: {
         tokenMs,
+        ...(configuredToken && { isTokenSet: true }),
         ...(shortensTokenHold(context, tokenMs) && { tokenHoldMs }),
         failoverMs: afterMs,
         downtime: estimateDowntimeOfAllSetups(context, tokenMs),
@@ -156,12 +157,6 @@ function getShortestSafeToken(context: RuleContext): { readonly tokenMs: number;
   };
 }
 
-/**
- * The prefix that marks a Corosync token timeout as chosen by the user, as in the reason "as set in kp2pcm.yaml". Do
- * not change the prefix, because kp2pcm looks for it in the plan.json of an earlier translation.
- */
-const configuredReasonPrefix = 'as set in ';
-
 /** Returns the token timeout of the plan, for the settings that depend on it. */
 export function chooseTokenMs(context: RuleContext): number {
   const failoverMs = Math.min(...context.groups.map(computeKeepalivedFailoverMs));
@@ -178,7 +173,7 @@ function chooseCorosyncTokenTimeout(
 ): { readonly tokenMs: number; readonly reason?: string } {
   const { companion } = context.options;
   const configured = companion?.cluster.tokenMs;
-  if (configured) return { tokenMs: configured.value, reason: `${configuredReasonPrefix}${companion.file}` };
+  if (configured) return { tokenMs: configured.value, reason: `as set in ${companion.file}` };
   const derivedMs = shortenTokenForVote(context, deriveTokenTimeoutFromVrrpTimers(context.groups));
   const shortest = getShortestSafeToken(context);
   const defaultChoice = derivedMs < shortest.tokenMs ? shortest : { tokenMs: derivedMs };
@@ -198,7 +193,7 @@ function readSavedTokenTimeoutIfStillValid(
 ): number | undefined {
   const { earlierPlan } = context.options;
   if (!earlierPlan) return undefined;
-  const { tokenMs, fencing, origins } = earlierPlan.cluster;
+  const { tokenMs, fencing, isTokenSet } = earlierPlan.cluster;
   const earlierMs = Math.min(...earlierPlan.instances.map((instance) => instance.failoverMs));
   // Ignore a small change in Keepalived's failover time. Editing a priority changes that time slightly, and such an
   // edit should not change Corosync's token timeout.
@@ -209,13 +204,12 @@ function readSavedTokenTimeoutIfStillValid(
   // Without fencing, the token depends on its hold time.
   const hadShortHold = earlierPlan.cluster.tokenHoldMs !== undefined;
   if (fencing === 'none' && hadShortHold !== shortensTokenHold(context, tokenMs)) return undefined;
-  const wasConfigured = origins.token.why.startsWith(configuredReasonPrefix);
   // A token that was only the minimum for fencing rises with that minimum. It never falls, because a node would
   // then be fenced for a pause that it has survived so far.
   const wasMinimum = fencing !== 'none' && [minTokenWithFencingMs, minTokenWithPrimaryMs].includes(tokenMs);
   if (wasMinimum && tokenMs < getShortestSafeToken(context).tokenMs) return undefined;
   const isUsable = Number.isSafeInteger(tokenMs) && tokenMs >= shortestTokenMs;
-  return isUsable && hasSameTimers && hasSameFencing && !wasConfigured ? tokenMs : undefined;
+  return isUsable && hasSameTimers && hasSameFencing && !isTokenSet ? tokenMs : undefined;
 }
 
 function explainTranslationOfVrrpTimers(

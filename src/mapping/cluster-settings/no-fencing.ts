@@ -36,6 +36,7 @@ export function askForDecisionOnFencing(context: RuleContext): ManualStep {
     ? 'The quorum device does not stop a node that hangs.'
     : 'A node that hangs may keep the VIPs while another node takes them over (split brain).';
   return {
+    kind: 'fencing',
     title: 'Decide on fencing',
     instruction:
       `${risk} The section “Protection from split brain” of RUNBOOK.md lists the choices. ` +

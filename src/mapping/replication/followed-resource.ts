@@ -101,7 +101,14 @@ function listStepsForResourceOfUser(
     `\`bash migrate.sh --step prepare,cluster\`. Then create ${resource} with \`notify=true is-managed=false\`, while ` +
     `the primary runs on the node that holds the VIPs of ${name.value}. The cutover lets Pacemaker manage it. ${fencing}`;
   return [
-    { title: `Create ${resource} in the cluster`, instruction, when: 'before', from },
+    {
+      kind: 'create-resource',
+      resource,
+      title: `Create ${resource} in the cluster`,
+      instruction,
+      when: 'before',
+      from,
+    },
     {
       title: `Know what ${resource} loses in a failure`,
       instruction:

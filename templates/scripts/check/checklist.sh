@@ -110,7 +110,7 @@ get_health_check_result_on_node() { # HEALTH-CHECK-ID NODE
     "${plan["bad $1"]}") echo failing ;;
     '') echo 'not known' ;;
     # A check whose command or user does not exist is not a failure, because Keepalived ignores such a check too.
-    absent) echo 'not tracked, because its command or its user does not exist, or the script is unsafe,' ;;
+    absent) echo absent ;;
     *) echo healthy ;;
   esac
 }
@@ -140,9 +140,9 @@ report_track_check_results() {
       elif [[ $state == 'not known' && ${pacemaker["node $node"]:-} == online ]]; then
         report_failed_check "$name has no result on $node, so a failure there would go unnoticed. See pcs status"
       else
-        say "note    $name is $state on $node"
+        say "note    $name is ${state/absent/not tracked, because its command or its user does not exist, or the script is unsafe,} on $node"
       fi
-      if [[ $state == healthy || $state == 'not tracked'* ]]; then able+="$node "; fi
+      if [[ $state == healthy || $state == absent ]]; then able+="$node "; fi
       if [[ $(get_check_value "$item" "$node") == 0 ]]; then succeeding+=("$node"); fi
     done
     name=${plan["tracker $item"]}

@@ -26,7 +26,7 @@ node_describe_keepalived_controls() { # UNIT LOST-KIND... ACCEPTED-PLACE...
       restart | revives)
         echo "$severity $place restarts Keepalived after a script has stopped it, but nothing would end the standby" \
           "of that node. Let a check fail with exit 1 in place of the stop, and track it in each vrrp_instance" \
-          "without a weight."
+          "without a weight. (KP731)"
         ;;
       bound)
         echo "$severity $place stops Keepalived together with $subject. That failover would be lost." \

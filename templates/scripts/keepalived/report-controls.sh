@@ -10,7 +10,7 @@ report_keepalived_controls() {
   query_nodes "${reachable_nodes[*]}" node_describe_keepalived_controls "$KEEPALIVED_UNIT" "${lost_kinds[@]}" \
     "${accepted_controls[@]}"
   while read -r node kind text; do
-    if [[ $text == *'restarts Keepalived after a script'* ]]; then code=KP731; else code=KP730; fi
+    if [[ $text == *'(KP731)' ]]; then code=KP731; else code=KP730; fi
     report=problem
     if [[ $changing == yes || -e $WORK_DIR/cutover-begun ]] || is_risk_accepted_by_option "$code"; then report=warn; fi
     case $kind in

@@ -94,13 +94,13 @@ export function buildGainAndCostSection(plan: Plan) {
       ) ?? '',
     abilities: listTexts(abilities),
     /** True if the verdict says which nodes held the VIPs with Keepalived when they lost contact. */
-    comparesPartition: !mustStay(plan) && abilities.some(({ label }) => label === 'quorum'),
+    comparesPartition: !mustStay(plan) && abilities.some(({ kind }) => kind === 'quorum'),
     smallGains: listTexts(listSmallGains(plan)),
     losses: listTexts(losses),
     /** False if a single node starts as with Keepalived, or if the costs already say how many votes it needs. */
     explainsSingleStart:
       (plan.cluster.quorumPolicy !== 'ignore' || plan.cluster.fencing !== 'none') &&
-      (mustStay(plan) || !losses.some(({ label }) => /^needs \d/.test(label))),
+      (mustStay(plan) || !losses.some(({ kind }) => kind === 'needs-majority')),
     work: listTexts(listCostsOfOperation(plan)),
     options: listTexts(options),
     hasTwoOptions: options.length > 1,

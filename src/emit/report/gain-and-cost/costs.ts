@@ -133,11 +133,13 @@ export function listNewOutages(plan: Plan): Point[] {
       needsQuorum && votes > 2,
       `needs ${needed}`,
       `The cluster needs ${needed}${quorumDevice ? ', counting the quorum device' : ''}. Keepalived needed one node. ${describeWhatStopsWithoutQuorum(plan)}`.trimEnd(),
+      'needs-majority',
     ),
     ...pointIf(
       needsQuorum && votes === 2,
       'needs both nodes to start',
       `After an outage of both nodes, the VIPs ${hasServices ? 'and the services of the cluster ' : ''}stay down until both are up.`,
+      'needs-both-nodes',
     ),
     ...pointIf(
       fencing === 'devices',

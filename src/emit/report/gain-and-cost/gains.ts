@@ -41,6 +41,7 @@ export function listNewAbilities(plan: Plan): Point[] {
       'quorum',
       `If the nodes lose contact, only one side keeps the VIPs. With Keepalived, both did${unlessGalera}. ` +
         'Without fencing, a hanging node can still keep them.',
+      'quorum',
     ),
     ...pointIf(
       ids.length > 0,

@@ -4,11 +4,13 @@ export interface Point {
   readonly label: string;
   /** Full sentences for MIGRATION.md. */
   readonly text: string;
+  /** Identifies the points on which other parts of the output depend. */
+  readonly kind?: 'quorum' | 'needs-majority' | 'needs-both-nodes';
 }
 
 /** Returns a list with the point if the condition holds, and otherwise an empty list. */
-export function pointIf(condition: boolean, label: string, text: string): Point[] {
-  return condition ? [{ label, text }] : [];
+export function pointIf(condition: boolean, label: string, text: string, kind?: Point['kind']): Point[] {
+  return condition ? [{ label, text, ...(kind && { kind }) }] : [];
 }
 
 /** Two estimates that differ by less than this are not worth a remark, because they are not more precise. */

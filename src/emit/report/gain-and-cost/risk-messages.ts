@@ -20,12 +20,13 @@ export function warnOfRisksOfNodes(): Diagnostic[] {
   return Object.values(nodeRiskFindings).map((finding) => report(finding, { summary: finding.title }));
 }
 
-const unreadPrefix = 'kp2pcm has not read ';
+const listUnreadScripts = (plan: Plan): string[] => (plan.unreadScripts ?? []).map(createCommandMasker(plan));
+
+const warnOfUnreadScript = (path: string): Diagnostic =>
+  report(riskFindings.unreadScript, { summary: `kp2pcm has not read ${path}` });
 
 export function warnOfUnreadScripts(plan: Plan): Diagnostic[] {
-  return (plan.unreadScripts ?? [])
-    .map(createCommandMasker(plan))
-    .map((path) => report(riskFindings.unreadScript, { summary: unreadPrefix + path }));
+  return listUnreadScripts(plan).map(warnOfUnreadScript);
 }
 
 /** Returns the messages with which `--fail-on-risk` fails. The list is empty if the plan passes. */
@@ -33,13 +34,14 @@ export function reportUnacceptedRisks(plan: Plan): Diagnostic[] {
   const risks = listOpenRisks(plan).filter((risk) => forbidsMigration(risk) || isAboutData(risk));
   // The plan has a warning about an unread script only if kp2pcm.yaml accepts it.
   const accepted = new Set(findWarnings(plan, riskFindings.unreadScript.code).map(({ summary }) => summary));
-  const unread = warnOfUnreadScripts(plan).filter(({ summary }) => !accepted.has(summary));
+  const paths = listUnreadScripts(plan).filter((path) => !accepted.has(warnOfUnreadScript(path).summary));
+  const unread = paths.map(warnOfUnreadScript);
   const codes = [...new Set([...risks.map(getCodeOfRisk), ...unread.map(({ code }) => code)])];
   if (codes.length === 0) return [];
   // Without `about`, an entry would also accept every script that is added later.
   const entries = [
     ...new Set(risks.map(getCodeOfRisk)),
-    ...unread.map(({ code, summary }) => `${code}, about: ${quoteYaml(summary.slice(unreadPrefix.length))}`),
+    ...paths.map((path) => `${riskFindings.unreadScript.code}, about: ${quoteYaml(path)}`),
   ].map((message) => `{message: ${message}, reason: WHY}`);
   return [
     ...warnOfRisks(risks),

@@ -2,14 +2,10 @@
 // and their plan IDs depend on them.
 
 import { attributePrefixes, type ElementIds } from '../../../plan/element-ids.ts';
-import type { Primitive } from '../../../plan/plan.ts';
 import type { Checks } from '../../model/tracking.ts';
 import type { AnalysedCheck } from './check-targets.ts';
 
 const suffix = 'script';
-
-export const isRenamedPingCheck = ({ id, agent }: Primitive): boolean =>
-  agent === 'ocf:kp2pcm:track-script' && id.endsWith(`-${suffix}`);
 
 export function renamePingChecks(
   checks: Checks,

@@ -18,8 +18,6 @@ import { scriptFindings } from './script-findings.ts';
 import { standbyFiles } from './standby-files.ts';
 import { describeFailoverLostByCheck } from './stopping-checks.ts';
 
-export const failbackTaskTitle = 'Decide whether the VIPs may fail back';
-
 export const keepalivedInScript: Rule = {
   name: 'keepalived-in-script',
   sentence:
@@ -40,7 +38,8 @@ export const keepalivedInScript: Rule = {
         inScript.some(({ stopsKeepalived }) => stopsKeepalived) && isStopCoveredByService(name, services),
     );
     const task: ManualStep = {
-      title: failbackTaskTitle,
+      kind: 'failback',
+      title: 'Decide whether the VIPs may fail back',
       instruction: `A check stopped Keepalived, which kept the VIPs off that node. They now fail back when its service runs again. ${failbackAdvice}.`,
       when: 'before',
       from: listSourcePositions(stopping.flatMap(({ definitions }) => definitions)),
@@ -136,7 +135,9 @@ function reportScriptsThatControlKeepalived(
     effect,
     at: from.directive.span,
     notes: scripts.flatMap((script, index) => [
-      ...(index > 0 ? [{ text: 'the same applies here', at: script.from.directive.span }] : []),
+      ...(index > 0
+        ? [{ text: 'the same applies here', isOnlyPlace: true as const, at: script.from.directive.span }]
+        : []),
       ...(script.at
         ? [
             {

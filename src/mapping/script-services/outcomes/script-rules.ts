@@ -257,6 +257,7 @@ export const serviceInScript: Rule = {
       const drbdAdvice =
         group.following && storage.drbd ? ' Remove `drbdadm primary` and `drbdadm secondary` too.' : '';
       const step: ManualStep = {
+        kind: 'edit-notify-scripts',
         title: `Remove ${names.join(', ')} from the notify scripts of ${group.source.name}`,
         instruction:
           'Check ' +

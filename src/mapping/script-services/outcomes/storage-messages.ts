@@ -1,7 +1,6 @@
 import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../../../collections/group-by-key.ts';
 import type { ManualStep } from '../../../plan/plan.ts';
-import { unmanagedNfsServerTitle } from '../../../plan/unmanaged-nfs-server.ts';
 import { type Contribution, explainLinesInReport, listSourcePositions } from '../../contribution.ts';
 import { findStorageManagedByScripts, isSamePath } from '../../model/found-storage.ts';
 import type { MovingGroup } from '../../model/moving-group.ts';
@@ -38,7 +37,8 @@ function convertStorageMessageToManualStep({ code, summary, detail, help, at }: 
   const from = listSourcePositions([at]);
   if (code === storageFindings.nfsServerFound.code)
     return {
-      title: unmanagedNfsServerTitle,
+      kind: 'nfs-server',
+      title: 'Decide whether the cluster should manage the NFS server',
       instruction: `kp2pcm has found that ${summary}. ${detail} To change that, ${help}.`,
       when: 'after',
       from,

@@ -1,0 +1,36 @@
+// Plans up to 1.0.0 have some facts only in their sentences. These wordings are frozen: today's messages may differ.
+
+import type { ManualStep, Plan, PlanWarning } from '../plan/plan.ts';
+
+const titlesByKind = [
+  ['fencing', /^Decide on fencing$/],
+  ['failback', /^Decide whether the VIPs may fail back$/],
+  ['nfs-server', /^Decide whether the cluster should manage the NFS server$/],
+  ['edit-notify-scripts', /^Remove .* from the notify scripts /],
+  ['create-resource', /^Create (\S+) in the cluster$/],
+] as const;
+
+function addKindOfStep(step: ManualStep): ManualStep {
+  const [kind, title] = titlesByKind.find(([, pattern]) => pattern.test(step.title)) ?? [];
+  const resource = title?.exec(step.title)?.[1];
+  return { ...(kind && { kind }), ...(resource !== undefined && { resource }), ...step };
+}
+
+function addControls(warning: PlanWarning): PlanWarning {
+  const { code, summary, detail = '' } = warning;
+  if (code !== 'KP730' && code !== 'KP731') return warning;
+  const unit = /^systemd stops Keepalived together with (\S+)$/.exec(summary)?.[1];
+  const places = detail.match(/\/.*?:\d+(?= on )/g) ?? [];
+  return { controls: places.map((place) => (unit ? `${place}=${unit}` : place)), ...warning };
+}
+
+/** Adds the fields that a stored plan has only as sentences. A field that the plan already has is kept. */
+export function addFactsFromSentences(plan: Plan): Plan {
+  const { cluster, manualSteps, warnings } = plan;
+  return {
+    ...plan,
+    cluster: { ...cluster, ...(cluster.origins.token.why.startsWith('as set in ') && { isTokenSet: true }) },
+    manualSteps: manualSteps.map(addKindOfStep),
+    ...(warnings && { warnings: warnings.map(addControls) }),
+  };
+}
