@@ -75,7 +75,8 @@ export function readYaml(text: string, file: string): Reported<YamlValue | undef
   if (text.length > maxCharacters) return reportError('unreadable', `${file} is larger than 256 kB`);
   if (mayBeNestedTooDeeply(text)) return reportError('notRead', `${file} is nested too deeply`);
   const lines = new LineCounter();
-  const document = parseDocument(text, {
+  // YAML allows a carriage return alone as a line end. The library does not, so a comment would hide the whole file.
+  const document = parseDocument(text.replace(/\r(?!\n)/g, '\n'), {
     lineCounter: lines,
     // Use YAML's "failsafe" schema, which keeps every value as a string. Otherwise `4.10` would become the number 4.1.
     schema: 'failsafe',

@@ -272,7 +272,10 @@ function createReaderOfCopiedFiles(
     if (!copy) return undefined;
     const { name, content } = copy;
     pathsOnNode.set(name, resolvePath('/', script));
-    if (content.kind === 'text') return { name, text: content.text };
+    if (content.kind === 'text')
+      return content.text.includes('\0')
+        ? { name, problem: 'it has a NUL byte' }
+        : { name, text: content.text };
     if (content.kind === 'link-loop') return { name, problem: 'it is a loop of symbolic links' };
     return content.kind === 'forbidden' ? { name, problem: 'permission denied' } : undefined;
   };

@@ -101,3 +101,9 @@ test('a word of a script that the plan needs must be UTF-8', async () => {
   expect(stderr).toMatch(/error\[KP063\]: line 3 of \S*opt\/chk is not UTF-8/);
   expect(exitCode).toBe(3);
 });
+
+test('a script with a NUL byte is reported as not read', async () => {
+  const { exitCode, stdout, stderr } = await translateWithCheckScript('pidof ngi\0nx');
+  expect(exitCode).toBe(0);
+  expect(stdout + stderr).toContain('it has a NUL byte');
+});

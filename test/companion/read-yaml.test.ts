@@ -25,6 +25,7 @@ describe('a YAML document', () => {
 
   it.each([
     ['Windows line endings', 'a: 1\r\nb: [x,\r\n  y]\r\n', { a: '1', b: ['x', 'y'] }],
+    ['carriage returns as line ends', '# b\ra: 1\r', { a: '1' }],
     ['a byte order mark', '\uFEFFa: 1\n', { a: '1' }],
     ['JSON', '{"a": {"b": [1, true]}}', { a: { b: ['1', 'true'] } }],
     [
