@@ -12,19 +12,21 @@ export function refuseUnreadableScriptText(
   { resources, keepalivedStops }: PlanBody,
   readings: ReturnType<typeof readNodeConfigurations>['readings'],
 ): Diagnostic[] {
+  const scripts = readings
+    .flatMap(({ listScriptFiles }) => listScriptFiles?.() ?? [])
+    .filter(({ text }) => text.includes(unreadableCharacter));
+  if (scripts.length === 0) return [];
   const used = JSON.stringify([resources, keepalivedStops], (key, value) =>
     key === 'origin' ? undefined : value,
   );
-  if (!used.includes(unreadableCharacter)) return [];
-  const word = used.split(/[\s"'\\/:=]/).find((part) => part.includes(unreadableCharacter)) ?? '';
-  return readings
-    .flatMap(({ listScriptFiles }) => listScriptFiles?.() ?? [])
-    .flatMap(({ name, text }) => {
-      const line = text.split('\n').findIndex((code) => !/^\s*#/.test(code) && code.includes(word)) + 1;
-      if (line === 0) return [];
-      return report(readerFindings.foreignValue, {
-        summary: `line ${line} of ${name} is not UTF-8, and the plan needs a word of it`,
-        help: `${remedyForEncoding}; make the same change on the node`,
-      });
+  const word = used.split(/[\s"'\\/:=]/).find((part) => part.includes(unreadableCharacter));
+  if (word === undefined) return [];
+  return scripts.flatMap(({ name, text }) => {
+    const line = text.split('\n').findIndex((code) => !/^\s*#/.test(code) && code.includes(word)) + 1;
+    if (line === 0) return [];
+    return report(readerFindings.foreignValue, {
+      summary: `line ${line} of ${name} is not UTF-8, and the plan needs a word of it`,
+      help: `${remedyForEncoding}; make the same change on the node`,
     });
+  });
 }
