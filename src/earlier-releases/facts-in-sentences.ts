@@ -1,6 +1,20 @@
 // Plans up to 1.0.0 have some facts only in their sentences. These wordings are frozen: today's messages may differ.
 
-import type { ManualStep, Plan, PlanWarning } from '../plan/plan.ts';
+interface StoredStep {
+  readonly title: string;
+}
+
+interface StoredWarning {
+  readonly code: string;
+  readonly summary: string;
+  readonly detail?: string;
+}
+
+interface StoredPlan {
+  readonly cluster: { readonly origins: { readonly token: { readonly why: string } } };
+  readonly manualSteps: readonly StoredStep[];
+  readonly warnings?: readonly StoredWarning[];
+}
 
 const titlesByKind = [
   ['fencing', /^Decide on fencing$/],
@@ -10,13 +24,13 @@ const titlesByKind = [
   ['create-resource', /^Create (\S+) in the cluster$/],
 ] as const;
 
-function addKindOfStep(step: ManualStep): ManualStep {
+function addKindOfStep(step: StoredStep): StoredStep {
   const [kind, title] = titlesByKind.find(([, pattern]) => pattern.test(step.title)) ?? [];
   const resource = title?.exec(step.title)?.[1];
   return { ...(kind && { kind }), ...(resource !== undefined && { resource }), ...step };
 }
 
-function addControls(warning: PlanWarning): PlanWarning {
+function addControls(warning: StoredWarning) {
   const { code, summary, detail = '' } = warning;
   if (code !== 'KP730' && code !== 'KP731') return warning;
   const unit = /^systemd stops Keepalived together with (\S+)$/.exec(summary)?.[1];
@@ -25,12 +39,12 @@ function addControls(warning: PlanWarning): PlanWarning {
 }
 
 /** Adds the fields that a stored plan has only as sentences. A field that the plan already has is kept. */
-export function addFactsFromSentences(plan: Plan): Plan {
+export function addFactsFromSentences<Plan extends StoredPlan>(plan: Plan): Plan {
   const { cluster, manualSteps, warnings } = plan;
   return {
     ...plan,
     cluster: { ...cluster, ...(cluster.origins.token.why.startsWith('as set in ') && { isTokenSet: true }) },
     manualSteps: manualSteps.map(addKindOfStep),
-    ...(warnings && { warnings: warnings.map(addControls) }),
+    ...(Array.isArray(warnings) && { warnings: warnings.map(addControls) }),
   };
 }

@@ -4,6 +4,7 @@ import type { Advice, ServiceCheck } from './advice.ts';
 import type { SecretsOfCommands } from './command-with-secrets.ts';
 import type { ScriptCopy } from './script-copy.ts';
 import type { KeepalivedStops } from './standby-scripts.ts';
+import type { WatchdogFencing } from './watchdog-fencing.ts';
 
 /** A location in an input file, as plan.json stores it. */
 export type Place = Pick<Span, 'file' | 'line' | 'column'>;
@@ -515,20 +516,6 @@ export interface QuorumDevice {
    */
   readonly heuristics: Readonly<Record<string, string>>;
   readonly origin: Origin;
-}
-
-/** The settings of fencing by watchdog, which is SBD without a disk. */
-export interface WatchdogFencing {
-  /** The path of the watchdog device on every node. */
-  readonly device: string;
-  /** SBD_WATCHDOG_TIMEOUT: the watchdog resets a node on which sbd has not fed it for this time. */
-  readonly timeoutS: number;
-  /** stonith-watchdog-timeout: how long the other nodes wait before they assume that a lost node has been reset. */
-  readonly waitS: number;
-  /** stonith-timeout: the time after which fencing counts as failed. */
-  readonly fencingTimeoutS: number;
-  /** SBD_DELAY_START: how long sbd, and therefore Pacemaker, waits when the cluster starts on a node. */
-  readonly startDelayS: number;
 }
 
 export interface ClusterSettings {

@@ -1,5 +1,5 @@
 import { tokenFactor, toleratedTokenTimeouts } from './failover-time.ts';
-import type { WatchdogFencing } from './plan.ts';
+import type { WatchdogFencing } from './watchdog-fencing.ts';
 
 /** The default of SBD_WATCHDOG_TIMEOUT. The manual of sbd advises against a shorter timeout. */
 const shortestTimeoutS = 5;

@@ -1,7 +1,7 @@
 import { type Diagnostic, report, type Span } from '../../../grammar/source/diagnostic.ts';
 import { companionFindings } from '../../companion/findings.ts';
-import type { WatchdogFencing } from '../../plan/plan.ts';
 import { computeWatchdogFencing } from '../../plan/watchdog.ts';
+import type { WatchdogFencing } from '../../plan/watchdog-fencing.ts';
 import { type Contribution, describeOriginOfClusterElement } from '../contribution.ts';
 import { chooseFencingMode, findQuorumDeviceHost, type RuleContext } from '../rule.ts';
 import { quorumDeviceTimers } from './quorum-device.ts';
