@@ -139,8 +139,10 @@ report_track_check_results() {
         if is_check_failure_expected "$item" "$node"; then excused=yes; fi
       elif [[ $state == 'not known' && ${pacemaker["node $node"]:-} == online ]]; then
         report_failed_check "$name has no result on $node, so a failure there would go unnoticed. See pcs status"
+      elif [[ $state == absent ]]; then
+        say "note    $name is not tracked on $node, because its command or user does not exist, or the script is unsafe"
       else
-        say "note    $name is ${state/absent/not tracked, because its command or its user does not exist, or the script is unsafe,} on $node"
+        say "note    $name is $state on $node"
       fi
       if [[ $state == healthy || $state == absent ]]; then able+="$node "; fi
       if [[ $(get_check_value "$item" "$node") == 0 ]]; then succeeding+=("$node"); fi
