@@ -32,7 +32,7 @@ case $name in
   in-root) test/tools/in-root.sh "$@" ;;
   mistakes) run test/tools/mistakes.ts "$@" ;;
   prove:data) run test/nodes/data/main.ts "$@" ;;
-  prove:machines) run test/nodes/machines/main.ts "$@" ;;
+  prove:machines) node build/build.mjs && run test/nodes/machines/main.ts "$@" ;;
   prove:nfs) run test/nodes/nfs/main.ts "$@" ;;
   prove:services) run test/nodes/services/main.ts "$@" ;;
   quiet-diffs) run test/tools/quiet-diffs.ts "$@" ;;

@@ -1,6 +1,4 @@
-import { createHash } from 'node:crypto';
 import { formatVersionWithChecksum, thisBuild } from '../../../src/emit/build-identity.ts';
-import { readProjectFiles } from '../../project-files.ts';
 import { CollectedNodes } from '../services/migration.ts';
 import { type Form, getOwnAddress, listKeepalivedFiles, listNodes } from './forms.ts';
 
@@ -49,15 +47,6 @@ export const omitBuildIdentity = (script: string): string =>
     .replace(/^#.*/gm, (comment) => comment.replace(formatVersionWithChecksum(thisBuild), ''))
     .replace(/^# The code is unedited if this command prints [0-9a-f]+:$/gm, '#');
 
-/** Returns a checksum of all that the result of a form depends on: its scripts, the gate and the test nodes. */
-export function identifyForm(form: Form): string {
-  const gate = ['test/nodes/gate', 'test/nodes/harness', 'src/cli/nodes'].flatMap((directory) =>
-    ['.ts', '.sh', '.py'].flatMap((suffix) => readProjectFiles(directory, suffix)),
-  );
-  const scripts = translateForm(form, process.env['KP2PCM_RELEASE']).map(({ name, text }) => ({
-    name,
-    text: omitBuildIdentity(text),
-  }));
-  const inputs = [scripts, gate, process.env['KP2PCM_SUITE']];
-  return `scripts ${createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 8)}`;
-}
+/** Returns the scripts of a form without what identifies the build. A result of `test:all` depends on them. */
+export const identifyForm = (form: Form): Files =>
+  translateForm(form).map(({ name, text }) => ({ name, text: omitBuildIdentity(text) }));

@@ -1,4 +1,4 @@
-// Usage, as root on an idle host, after a build: npm run tool -- prove:machines
+// Usage, as root on an idle host: npm run tool -- prove:machines
 // Runs nfs.sh. It needs the packages qemu-system-x86 and python3-pyghmi. After a failure, the disks and consoles stay.
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';

@@ -13,9 +13,14 @@ import { rounds } from '../sabotage/table.ts';
 export interface Part {
   /** GROUP/NAME. The scheduled workflow has at least one job for each group. */
   readonly name: string;
+  /** The inputs of the part follow from this command. A random part has a fixed seed in it. */
   readonly command: readonly string[];
-  /** Names what the result depends on, if that is less than all sources. */
-  readonly identifySources?: () => string;
+  /** Returns the command with the seed of a run. */
+  readonly drawCommand?: (seed: number) => readonly string[];
+  /** Returns the scripts of the part's plan, if that needs no test nodes. */
+  readonly generateScripts?: () => unknown;
+  /** True if a release does not wait for the part. */
+  readonly isWeekly?: boolean;
 }
 
 const vitest = (file: string): string[] => ['node_modules/.bin/vitest', 'run', '--reporter=verbose', file];
@@ -82,16 +87,16 @@ function listPartsOfGate(seed: number): Part[] {
         [`${name}-debian-13`]: ['env', 'KP2PCM_SUITE=trixie', ...round],
       }),
     };
+    const generateScripts = () => identifyForm(form);
     return Object.entries(commands).map(([part, command]) => ({
       name: `gate/${part}`,
       command,
-      identifySources: () => identifyForm(form),
+      generateScripts,
     }));
   });
 }
 
-/** Lists everything that .ci/run leaves out. A new test file or round of sabotage is found by itself. */
-export function listParts(seed: number): Part[] {
+function listPartsWithSeed(seed: number): Part[] {
   const files = readProjectFiles('test', '.ts');
   const live = files.flatMap(({ path }) => /^test\/nodes\/live\/(.*)\.test\.ts$/.exec(path)?.[1] ?? []);
   const commands: (readonly [string, string[]])[] = [
@@ -158,6 +163,14 @@ export function listParts(seed: number): Part[] {
   ];
   return [...listPartsOfGate(seed), ...commands.map(([name, command]) => ({ name, command }))];
 }
+
+/** Lists everything that .ci/run leaves out. A new test file or round of sabotage is found by itself. */
+export const listParts = (): Part[] =>
+  listPartsWithSeed(1).map((part) => ({
+    ...part,
+    drawCommand: (seed) =>
+      listPartsWithSeed(seed).find(({ name }) => name === part.name)?.command ?? part.command,
+  }));
 
 /** For the shard `2/3`, returns every third part, beginning with the second. An invalid shard gives undefined. */
 export function selectShard(parts: readonly Part[], shard: string): Part[] | undefined {
