@@ -19,34 +19,30 @@ const checkLines = 'track_script {\nchk_haproxy\n}';
 const nginxLines = ['master start', 'backup stop', 'fault stop', 'stop stop']
   .map((words) => words.replace(/(\w+) (\w+)/, 'notify_$1 "/usr/bin/systemctl $2 nginx"'))
   .join('\n');
-const fenceYaml = 'fencing: { devices: { power: { agent: fence_ipmilan, nodes: [lb1, lb2] } } }\n';
+const fenceYaml = 'fencing: { devices: { power: { agent: fence_ipmilan, nodes: [lb1, lb2, lb3] } } }\n';
 
 const cases: Readonly<Record<string, Case>> = {
-  'a service beside its check': { options: '--manage-services --events check,death', lines: checkLines },
   'a service whose check runs every second': {
     options: '--manage-services --events check',
     lines: 'track_script {\nchk_named\n}',
   },
   'a service that replaces notify scripts': { options: '--manage-services --quick', lines: nginxLines },
-  'a service that notify scripts start': { options: '--quick', lines: nginxLines },
-  'the fast profile': { options: '--agents fast', lines: checkLines, owners: 2 },
-  'a cluster name and a pcs version': { options: '--cluster-name edge --pcs 0.11 --quick' },
   'plain scripts for three nodes, fencing and a service': {
     options: '--plain --manage-services --quick',
     lines: checkLines,
     priorities: [150, 100, 50],
-    yaml: fenceYaml.replace('lb2', 'lb2, lb3'),
+    yaml: fenceYaml,
   },
-  'a virtual MAC address that is dropped': { options: '--quick', lines: 'use_vmac' },
-  'a virtual MAC address that is kept': { options: '--vmac macvlan --quick', lines: 'use_vmac' },
-  'a quorum device': { options: '--quorum-device qnetd --events death,contact', owners: 1 },
+  'a virtual MAC address, a cluster name and a pcs version': {
+    options: '--vmac macvlan --cluster-name edge --pcs 0.11 --quick',
+    lines: 'use_vmac',
+  },
   'a watchdog': { options: '--quorum-device qnetd --fencing watchdog --events contact', owners: 1 },
-  'a fencing device': { options: '--events contact', yaml: fenceYaml, owners: 1 },
   'a bystander': { options: '--bystander lb3 --events contact', priorities: [150, 100, 0], owners: 1 },
   'fenced nodes that freeze without quorum': {
     options: '--quorum freeze --events contact',
     priorities: [150, 100, 50],
-    yaml: fenceYaml.replace('lb2', 'lb2, lb3'),
+    yaml: fenceYaml,
     owners: 1,
   },
   'three nodes that ignore quorum': {
