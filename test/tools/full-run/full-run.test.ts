@@ -52,6 +52,18 @@ it('a test with more inputs is a part, because only all-inputs.ts reads KP2PCM_A
   expect(names).toEqual([...new Set(names)]);
 });
 
+it('a release updates each form of the gate from 1.0.0, and runs the tests that CI skips', () => {
+  const forRelease = parts.filter(({ isWeekly }) => !isWeekly);
+  const commands = forRelease.map(({ command }) => command.join(' '));
+  for (const form of Object.keys(forms)) {
+    const rounds = commands.filter((command) => command.includes(` gate ${form} `));
+    expect(rounds.join('\n'), form).toMatch(/ regenerate /);
+  }
+  const names = forRelease.map(({ name }) => name);
+  expect(names).toEqual(expect.arrayContaining(['inputs/cli/executable', 'inputs/nodes/checker']));
+  expect(names.filter((name) => /^(?:mistakes|sabotage|inputs\/verify\/fixtures)/.test(name))).toEqual([]);
+});
+
 it('the scheduled workflow runs each part once', () => {
   const { jobs } = parse(readFileSync('.github/workflows/all-tests.yml', 'utf8'));
   const scheduled = jobs.test.strategy.matrix.parts.flatMap((words: string) => {

@@ -7,7 +7,7 @@ import { identifyForm } from '../../nodes/gate/scripts.ts';
 import { closingSteps } from '../../nodes/gate/steps.ts';
 import { isPlain } from '../../nodes/gate/update-steps.ts';
 import { runsInCi } from '../../nodes/live/in-ci.ts';
-import { readProjectFiles } from '../../project-files.ts';
+import { readProjectFiles, type SourceFile } from '../../project-files.ts';
 import { rounds } from '../sabotage/table.ts';
 
 export interface Part {
@@ -53,7 +53,7 @@ const joinRounds = (product: string, lists: readonly string[]): string =>
   [...lists, ...(product === 'redis' ? [listCuts(10).join()] : [])].join(',repair,');
 
 /** Lists the test files that import all-inputs.ts, or a module that does. */
-function listTestsWithMoreInputs(files: ReturnType<typeof readProjectFiles>): string[] {
+function listTestsWithMoreInputs(files: readonly SourceFile[]): string[] {
   const found = new Set(['test/all-inputs.ts']);
   // The loop also visits the files that it adds.
   for (const imported of found)
@@ -73,18 +73,46 @@ function addUpdate(form: Form, steps: readonly string[]): string[] {
   return ['regenerate', ...steps.slice(0, -closing.length), ...rollBackAndMigrate, ...closing];
 }
 
+/** A release plays these forms on Debian 13, with the update. Their rounds on Debian 12 begin as new clusters. */
+const formsOnDebian13 = ['managed', 'nfs'];
+
+/** A release does not wait for these parts. They test the tests, or repeat another part with a variation. */
+const weeklyPatterns = [
+  /^(?:mistakes|sabotage)\//,
+  /^live\/unfenced-nfs$/,
+  // The other forms, live/managed-services and kernel/machines run on Debian 12.
+  new RegExp(`^gate/(?:${formsOnDebian13.join('|')})$`),
+  // These tests also run with the standard profile, and other live tests use the fast one.
+  /^live\/.*-fast$/,
+  // The part `watchdog` has random events too, and `server` and `events` have fencing devices.
+  /^data\/\w+\/sequence$/,
+];
+
+/** Only with KP2PCM_ALL do these files try the newest Node, and ShellCheck on each migrate.sh. */
+const filesWithFurtherPrograms = [
+  'test/cli/bundle.real.test.ts',
+  'test/emit/script-text/scripts.real.test.ts',
+];
+
+/** True if CI runs each test of the file, so that KP2PCM_ALL only adds inputs to them. */
+const onlyAddsInputs = (path: string, files: readonly SourceFile[]): boolean =>
+  !filesWithFurtherPrograms.includes(path) &&
+  !/(?:run|skip)If\(.*runsEverything/.test(files.find((file) => file.path === path)?.text ?? '');
+
 function listPartsOfGate(seed: number): Part[] {
   return Object.entries(forms).flatMap(([name, form]) => {
     const gate = `${form.balances ? 'in-kernel ' : ''}gate ${name}`;
     const round = tool(`${gate} --seed ${seed}`);
     const fromRelease = (steps: readonly string[]) => withLastRelease(tool(`${gate} ${steps.join(' ')}`));
+    const updatedRound = fromRelease(addUpdate(form, drawSteps(name, seed)));
+    const isOn13 = formsOnDebian13.includes(name);
     const commands = {
       // The logs of a cluster of 1.0.0 have the password, so only a new cluster can be searched for it.
       ...(form.needsPassword
         ? { [name]: round, [`${name}-update`]: fromRelease(['regenerate', 'archived-rollback']) }
-        : { [name]: fromRelease(addUpdate(form, drawSteps(name, seed))) }),
-      ...(['default', 'managed', 'nfs'].includes(name) && {
-        [`${name}-debian-13`]: ['env', 'KP2PCM_SUITE=trixie', ...round],
+        : { [name]: isOn13 ? round : updatedRound }),
+      ...((isOn13 || name === 'default') && {
+        [`${name}-debian-13`]: ['env', 'KP2PCM_SUITE=trixie', ...(isOn13 ? updatedRound : round)],
       }),
     };
     const generateScripts = () => identifyForm(form);
@@ -100,9 +128,6 @@ function listPartsWithSeed(seed: number): Part[] {
   const files = readProjectFiles('test', '.ts');
   const live = files.flatMap(({ path }) => /^test\/nodes\/live\/(.*)\.test\.ts$/.exec(path)?.[1] ?? []);
   const commands: (readonly [string, string[]])[] = [
-    ...listTestsWithMoreInputs(files).map(
-      (path) => [path.replace(/^test\/([^.]*).*/, 'inputs/$1'), vitest(path)] as [string, string[]],
-    ),
     [
       'inputs/chains-with-pcs',
       [
@@ -119,7 +144,6 @@ function listPartsWithSeed(seed: number): Part[] {
       .filter((name) => name !== 'kernel' && !runsInCi.includes(name))
       .map((name) => [`live/${name}`, vitest(`test/nodes/live/${name}.test.ts`)] as const),
     ['live/managed-services', tool('prove:services --managed')],
-    ['live/service-faults', tool('prove:services --seed 90210 --watch 30')],
     ['live/managed-service-faults', tool('prove:services --managed --seed 90210 --watch 30')],
     ...['check-states', 'boots'].flatMap((name) =>
       ['fast', 'plain'].map(
@@ -161,12 +185,22 @@ function listPartsWithSeed(seed: number): Part[] {
     ['kernel/networks', tool('in-kernel test:cluster live/kernel')],
     ['kernel/vrf', tool('in-kernel test:real agents/vrf')],
   ];
-  return [...listPartsOfGate(seed), ...commands.map(([name, command]) => ({ name, command }))];
+  const withMoreInputs = listTestsWithMoreInputs(files).map((path) => ({
+    name: path.replace(/^test\/([^.]*).*/, 'inputs/$1'),
+    command: vitest(path),
+    isWeekly: onlyAddsInputs(path, files),
+  }));
+  return [
+    ...listPartsOfGate(seed),
+    ...withMoreInputs,
+    ...commands.map(([name, command]) => ({ name, command })),
+  ];
 }
 
 /** Lists everything that .ci/run leaves out. A new test file or round of sabotage is found by itself. */
 export const listParts = (): Part[] =>
   listPartsWithSeed(1).map((part) => ({
+    isWeekly: weeklyPatterns.some((pattern) => pattern.test(part.name)),
     ...part,
     drawCommand: (seed) =>
       listPartsWithSeed(seed).find(({ name }) => name === part.name)?.command ?? part.command,
