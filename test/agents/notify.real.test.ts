@@ -121,22 +121,45 @@ describe('the agent ocf:kp2pcm:notify', () => {
     expectStateChanges('BACKUP', 'FAULT', 'BACKUP', 'MASTER', 'FAULT');
   });
 
+  const startOnVlan = () => {
+    const setLink = (command: string) =>
+      writeExecutable('bin/ip', `#!/bin/sh\n[ "$*" != '-o link show up dev eth0.7' ] || ${command}\n`);
+    writeExecutable('bin/cibadmin', `#!/bin/sh\necho '<nvpair name="interface" value="eth0.7"/>'\n`);
+    setLink('echo UP,LOWER_UP');
+    setAttribute('ethmonitor_eth0_7', '1');
+    runCloneAction('start', { ...createScriptsForAllStates(), rules: 'ethmonitor_eth0_7 eq 0 -INFINITY' });
+    return setLink;
+  };
+
   it.each([
-    ['FAULT', 'has been deleted', 1],
-    ['BACKUP', 'still exists', 0],
+    ['FAULT', 'has been deleted', 'exit 1'],
+    ['FAULT', 'has no carrier', 'echo NO-CARRIER,UP'],
+    ['BACKUP', 'still works', 'echo UP,LOWER_UP'],
   ])(
     'enters %s before the next poll of ethmonitor if the link of a leaving group %s',
-    (state, _, statusOfIp) => {
-      writeExecutable('bin/cibadmin', `#!/bin/sh\necho '<nvpair name="interface" value="eth0.7"/>'\n`);
-      setAttribute('ethmonitor_eth0_7', '1');
-      runCloneAction('start', { ...createScriptsForAllStates(), rules: 'ethmonitor_eth0_7 eq 0 -INFINITY' });
+    (state, _, command) => {
+      const setLink = startOnVlan();
       runGroupMemberAction('start');
       waitForLines(4);
-      writeExecutable('bin/ip', `#!/bin/sh\n[ "$*" != 'link show dev eth0.7' ] || exit ${statusOfIp}\n`);
+      setLink(command);
       runGroupMemberAction('stop');
       expectStateChanges('BACKUP', 'MASTER', state);
     },
   );
+
+  it.each([
+    ['a standby node', [], ['BACKUP', 'FAULT']],
+    ['the active node', ['start'], ['BACKUP', 'MASTER', 'FAULT']],
+  ])('enters FAULT on %s whose lost link stops the clone, as a lost quorum does', (_, actions, states) => {
+    const setLink = startOnVlan();
+    for (const action of actions) runGroupMemberAction(action);
+    waitForLines(2 * (states.length - 1));
+    setLink('echo NO-CARRIER,UP');
+    runCloneAction('stop', createScriptsForAllStates());
+    setAttribute('ethmonitor_eth0_7', '');
+    runGroupMemberAction('stop');
+    expectStateChanges(...states);
+  });
 
   it('runs the STOP scripts, not BACKUP, when the node shuts down, whichever resource stops first', () => {
     const scripts = createScriptsForAllStates();

@@ -21,8 +21,6 @@ export interface GateEvent {
   readonly forbidsSplitBrain?: true;
   /** True if the client keeps its neighbour entries for minutes, like a router, and so depends on announcements. */
   readonly hasLongNeighbourCache?: true;
-  /** With three votes, the node may get this role instead. The lost quorum also stops its link monitor. */
-  readonly roleWithoutQuorum?: string;
   /** What the first fault of check.sh must say on that node before the repair. */
   readonly finding?: RegExp;
   /** Lists further faults of a pair before the repair. Keepalived must have none either. */

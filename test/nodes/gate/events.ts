@@ -66,7 +66,6 @@ export const events: Readonly<Record<string, GateEvent>> = {
     repair: ({ cluster }, node) => cluster.setLinkState(node, 'up'),
     disablesNode: true,
     comparesRole: true,
-    roleWithoutQuorum: 'BACKUP',
   },
   address: {
     cause: run(loseAddress),

@@ -107,10 +107,8 @@ async function judgeDuringCause(event: GateEvent, witness: Side, tested: Side): 
       faults.push(pair.isMigrated ? fault : `with Keepalived, ${fault}`);
   // When Keepalived stops, it can kill its own STOP script before that has written the role.
   const roles = witness.hit.map((one) => (expected.nodesOut.includes(one) ? 'STOP' : expected.roles[one]));
-  const otherRole = tested.pair.cluster.nodes.length > 2 && event.roleWithoutQuorum;
   for (const [at, one] of tested.hit.entries())
-    if (event.comparesRole && state.roles[one] !== otherRole)
-      faults.push(...judgeRole(state, one, roles[at]));
+    if (event.comparesRole) faults.push(...judgeRole(state, one, roles[at]));
   return faults;
 }
 
