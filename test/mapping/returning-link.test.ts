@@ -48,12 +48,12 @@ it.each([
   ['three nodes that ignore quorum', true, three, { quorum: 'ignore' }],
   ['a majority', false, three, {}],
   ['a quorum device', false, pair, { quorumDevice: 'qnetd' }],
-  ['a second Corosync link', false, pair, { companion: twoLinks }],
+  ['a second Corosync link, which the running cluster may lack,', true, pair, { companion: twoLinks }],
   ['the fast profile', false, pair, { agents: 'fast' }],
 ])('a cluster with %s has the wait: %s', (_, waits, files, options) => {
   expect(planNodes(files, options).plan.resources.some(isPartOfLinkWait)).toBe(waits);
 });
 
 it('the wait does not change the plan id, on which archived rollback scripts depend', () => {
-  expect(planNodes(pair).plan.planId).toBe(planNodes(pair, { companion: twoLinks }).plan.planId);
+  expect(planNodes(pair).plan.planId).toBe(planNodes(pair, { quorumDevice: 'qnetd' }).plan.planId);
 });

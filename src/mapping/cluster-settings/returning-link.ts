@@ -1,6 +1,8 @@
 // A node that has lost Corosync's only link is a cluster of its own. When the link returns, ethmonitor can report it
 // before Corosync has found the other nodes, and the node would start the VIPs beside their holder.
 //
+// A plan with several links waits too. They may share a cable, and a running cluster may not have all of them yet.
+//
 // A clone of the agent Delay stops with the link, and the group waits while it starts again. Dampening the attribute
 // of ethmonitor would delay the report of a lost link too. The agent of the fast profile has this wait built in.
 import { groupByKey } from '../../collections/group-by-key.ts';
@@ -16,7 +18,6 @@ import {
 import { createOptionalOrderConstraint } from '../ordering.ts';
 import { decideWhichResourceAgentsToUse } from '../profile.ts';
 import { findQuorumDeviceHost, isFencingEnabled, type PlacementContext, type Rule } from '../rule.ts';
-import { listCorosyncLinks } from './corosync-links.ts';
 import { chooseQuorumPolicy } from './fencing-and-quorum.ts';
 
 export const returningLink: Rule<PlacementContext> = {
@@ -41,7 +42,6 @@ function canNodeStartVipsAlone(context: PlacementContext): boolean {
     stopsWithoutQuorum({ quorumPolicy: chooseQuorumPolicy(context).policy });
   return (
     decideWhichResourceAgentsToUse(context.options) === 'standard' &&
-    listCorosyncLinks(context).length < 2 &&
     !needsMajority &&
     !isFencingEnabled(context) &&
     findQuorumDeviceHost(context.options) === undefined
