@@ -32,10 +32,6 @@ export const riskFindings = defineMessageTypes({
   unreadScript: `KP663 warning: the verdict does not cover a script that was not read
     The script may stop Keepalived or move data, which would change the verdict. Fetch it with kp2pcm collect, or review
     it yourself and accept this message. ${onlyWithOption}`,
-  cutOffNode: `KP770 warning: a VIP stays on a node that is cut off from its network
-    If the active node loses the network of a VIP but keeps its carrier, Keepalived fails over. Corosync still reaches
-    that node on another link, so Pacemaker does not. Track a vrrp_script without a weight that pings the gateway of
-    that network. If one of your scripts already tests the network, accept this risk. ${onlyWithOption}`,
 });
 
 const onlyInPreflight = 'Only the preflight of migrate.sh finds this risk, and stops until you accept it.';

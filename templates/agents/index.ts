@@ -25,6 +25,7 @@ const agentTable = {
   pgsqlms: { description: 'wrapper that lets ocf:heartbeat:pgsqlms cope with overload and crashes' },
   redis: { description: 'wrapper that lets ocf:heartbeat:redis cope with overload and crashes' },
   fifo: { description: 'agent that creates the FIFOs for state changes' },
+  neighbours: { description: 'agent that marks a node that is cut off from a network' },
   'no-accept': { description: 'agent that drops packets to the VIPs (no_accept)' },
   notify: { description: 'agent that runs the notify scripts' },
   'preempt-delay': { description: 'agent that marks a node while it waits for preempt_delay' },

@@ -175,7 +175,7 @@ it.each([
   [
     'reference/scripts',
     'how to change Corosync links in a running cluster',
-    /links \| They never change.* `pcs cluster link add` and `pcs cluster link remove`/,
+    /links \| They never change.* migrate\.sh prints the command that adds it/,
   ],
   [
     'guide/changes',

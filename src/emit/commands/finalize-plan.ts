@@ -1,3 +1,4 @@
+import { isPartOfCutOffRule } from '../../plan/cut-off-node.ts';
 import { type Plan, type PlanBody, planFormat, type Resource } from '../../plan/plan.ts';
 import { isPartOfLinkWait } from '../../plan/returning-link.ts';
 import type { PcsDialect } from '../../plan/translate-options.ts';
@@ -32,10 +33,11 @@ function computePlanId({ nodes, resources, instances, balancers, cluster }: Plan
   return computeShortHash(
     JSON.stringify([
       nodes.map(({ name }) => name),
-      // Each rollback.sh removes the wait for a returning link with the rest of the CIB that migrate.sh has recorded.
-      // So the scripts of a release without that wait keep working.
+      // Each rollback.sh removes these clones with the rest of the CIB that migrate.sh has recorded. So the scripts of a
+      // release without them keep working.
       resources
         .filter((resource) => !isPartOfLinkWait(resource))
+        .filter((resource) => !isPartOfCutOffRule(resource))
         .map((resource) => [resource.id, kindOf(resource)]),
       instances.map(({ group, addresses }) => [group, addresses]),
       balancers?.map(({ node, keeper }) => [node, keeper]),

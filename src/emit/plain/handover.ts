@@ -20,7 +20,7 @@ export function formatShellCommand(...words: readonly string[]): string {
  * health checks, and helpers that do not touch the VIPs.
  */
 const harmlessAgents =
-  /^stonith:|^ocf:(?:heartbeat:(?:ethmonitor|Delay)|pacemaker:(?:ping|attribute)|kp2pcm:(?:track(?:-\w+)?|preempt-delay|promote-secondaries))$/;
+  /^stonith:|^ocf:(?:heartbeat:(?:ethmonitor|Delay)|pacemaker:(?:ping|attribute)|kp2pcm:(?:track(?:-\w+)?|neighbours|preempt-delay|promote-secondaries))$/;
 
 /**
  * Lists the IDs of the resources, such as VIPs and services, that would conflict with a running Keepalived. Pacemaker

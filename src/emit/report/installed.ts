@@ -61,6 +61,10 @@ const agentUses: Readonly<Record<string, readonly [does: string, without: string
     'sets a sysctl',
     'Set `net.ipv4.conf.all.promote_secondaries=1` in /etc/sysctl.d, and remove `promote_secondaries` from keepalived.conf.',
   ],
+  'cut-off-node': [
+    'finds a node that is cut off from the network of a VIP',
+    'Keep it. Without it, the VIPs would stay on such a node.',
+  ],
   'preempt-delay': [
     'delays the failback',
     'Remove `preempt_delay`, or use `nopreempt` and move the VIPs back manually.',

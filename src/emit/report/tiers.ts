@@ -117,6 +117,7 @@ export const tiers: readonly Tier[] = [
       ['`vrrp_strict` or `no_accept`', usesRule('no-accept')],
       ['`use_vmac` with `--vmac macvlan`', usesRule('vmac')],
       ['LVS', balancesWith('keepalived')],
+      ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
       ['the quorum device', ({ cluster }) => cluster.quorumDevice !== undefined],
       ['fencing devices', ({ cluster }) => cluster.fencing === 'devices'],
       ['disks and nfs-ganesha', (plan) => getResourceLookupTables(plan).services.some(isStorage)],
@@ -135,9 +136,6 @@ export const tiers: readonly Tier[] = [
       ['four nodes', ({ nodes }) => nodes.length === 4],
       ['routes that need the agent `ip-route`', needsOwnAgent('ip-route')],
       ['VIPs that need the agent `vip`', needsOwnAgent('vip')],
-      // With either of these, Corosync can still reach a node that is cut off from the network of a VIP. If the node
-      // keeps its carrier, nothing moves that VIP. Keepalived would fail over (KP770).
-      ['several Corosync links', ({ nodes }) => countCorosyncLinks(nodes) > 1],
       [
         'VRRP on a network without a Corosync link',
         ({ cluster }) => cluster.unlinkedInterfaces !== undefined,

@@ -23,6 +23,11 @@ interface Requirement {
 }
 
 const requirements: Readonly<Record<string, Requirement>> = {
+  'ocf:kp2pcm:neighbours': {
+    programs: ['arping', 'ping'],
+    debian: 'iputils-arping iputils-ping',
+    fedora: 'iputils',
+  },
   'ocf:kp2pcm:no-accept': { programs: ['nft'], debian: 'nftables', fedora: 'nftables' },
   'ocf:heartbeat:IPaddr2': { programs: ['arping'], debian: 'iputils-arping', fedora: 'iputils' },
   // The ethmonitor agent needs the programs arping and bc. If one is missing, it fails with the error "not installed".

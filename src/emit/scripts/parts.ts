@@ -4,6 +4,7 @@ import { checkerSecretFile } from '../../keepalived/lvs/checker-file.ts';
 import { standbyProgram } from '../../keepalived/scripts/line-edits.ts';
 import { getResourceLookupTables } from '../../plan/contents.ts';
 import { ganeshaHostNamePath } from '../../plan/ganesha-files.ts';
+import { hasRedundantCorosyncLinks } from '../../plan/downtime-by-event.ts';
 import type { Plan, PlanAddress, PlanFile } from '../../plan/plan.ts';
 import { hasOrdersAroundClonedService } from '../../plan/ready-service.ts';
 import { findAgentOfFollowedClone, type ReplicationAgent } from '../../plan/replication.ts';
@@ -209,6 +210,12 @@ const parts: readonly ScriptPart[] = [
   { name: 'cluster', for: 'steps', in: ['migrate.sh'] },
   { name: 'corosync-network', for: 'checks', in: ['migrate.sh'], when: hasAssumedSettings },
   { name: 'network-preflight', for: 'checks', in: ['migrate.sh'], when: hasAssumedSettings },
+  {
+    name: 'missing-links',
+    for: 'checks',
+    in: ['migrate.sh'],
+    when: (plan) => hasAssumedSettings(plan) && hasRedundantCorosyncLinks(plan),
+  },
   { name: 'ports', for: 'checks', in: ['migrate.sh'] },
   { name: 'firewall-commands', for: 'checks', in: ['migrate.sh'] },
   { name: 'configure', for: 'steps', in: ['migrate.sh'] },
@@ -353,6 +360,12 @@ const parts: readonly ScriptPart[] = [
     for: 'checks',
     in: scriptsThatRunChecks,
     when: ({ constraints }) => constraints.some(({ kind }) => kind === 'avoids'),
+  },
+  {
+    name: 'cut-off-nodes',
+    for: 'checks',
+    in: scriptsThatRunChecks,
+    when: createAgentUsagePredicate(/^ocf:kp2pcm:neighbours$/),
   },
   { name: 'secrets', for: 'steps', in: ['migrate.sh'], when: ({ secrets }) => secrets.length > 0 },
   {

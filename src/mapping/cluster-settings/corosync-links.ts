@@ -19,17 +19,7 @@ export const corosyncLinkPerInterface: Rule = {
     'each interface on which VRRP ran becomes a Corosync link if the addresses of all nodes on it are known; otherwise kp2pcm prints a warning',
   translateToPacemaker(context) {
     const links = listCorosyncLinks(context);
-    const byNode = groupByKey(
-      context.groups.flatMap(({ source }) => listInstanceConfigsWithNodeNames(source)),
-      ({ node }) => node,
-    );
-    const gap = [...byNode.values()]
-      .map(
-        (members) =>
-          findInterfacesWithoutCorosyncLink(members, links) ??
-          findInterfaceThatYamlAvoids(context, members, links),
-      )
-      .find((found) => found !== undefined);
+    const gap = findGapInCorosyncLinks(context);
     if (!gap) return {};
     const { node, used, unlinked, lines } = gap;
     const summary =
@@ -39,8 +29,7 @@ export const corosyncLinkPerInterface: Rule = {
     const detail =
       'If only Corosync’s network fails, the nodes lose contact, and that affects all VIPs. ' +
       'VIPs outside that network can become active on two nodes (split brain) or move unnecessarily. ' +
-      'With Keepalived, they were not affected. If the active node is cut off from their own network but keeps ' +
-      'its carrier, Pacemaker does not move them.';
+      'With Keepalived, they were not affected.';
     const interfaces = `${used.length > 1 ? 'each of ' : ''}${used.join(', ')}`;
     const remedy = `list one fixed address on ${interfaces} under \`nodes\` in kp2pcm.yaml, for ${node} and in the same order for the other nodes`;
     return {
@@ -89,6 +78,22 @@ export function listCorosyncLinks({ cluster, options }: RuleContext): Link[] {
   return Array.from({ length: count }, (_, link) =>
     byNode.flatMap((addresses) => parseIpAddress(addresses[link] ?? '') ?? []),
   );
+}
+
+/** Finds a node with a VRRP interface that has no Corosync link. */
+export function findGapInCorosyncLinks(context: RuleContext): Gap | undefined {
+  const links = listCorosyncLinks(context);
+  const byNode = groupByKey(
+    context.groups.flatMap(({ source }) => listInstanceConfigsWithNodeNames(source)),
+    ({ node }) => node,
+  );
+  return [...byNode.values()]
+    .map(
+      (members) =>
+        findInterfacesWithoutCorosyncLink(members, links) ??
+        findInterfaceThatYamlAvoids(context, members, links),
+    )
+    .find((found) => found !== undefined);
 }
 
 /**

@@ -13,7 +13,8 @@ check_corosync_network() {
   if [[ -n $planned_links && " $addresses " == *" ${planned_links//addr=/}"* ]]; then return 0; fi
   text=$(describe_other_network "$comparison") || return 0
   if [[ -n ${cluster[inside]} ]]; then
-    text+=$(print_advice_on_adding_link "$comparison")
+    addresses=$(awk '$1 == "link" { printf " %s=%s", $2, $3 }' <<<"$comparison")
+    text+=${addresses:+ $(print_advice_on_adding_link "$addresses")}
   else
     text+=$(echo && print_addresses_for_yaml "$comparison" "${names_as_written:-${nodes[*]}}")
   fi
@@ -38,14 +39,13 @@ list_corosync_addresses() {
 
 node_list_link_addresses() { awk '$1 ~ /^ring[0-7]_addr:$/ { print $2 }' /etc/corosync/corosync.conf; }
 
-# The new link gets the traffic, because the timeout of a cluster's only link is longer than the token. Corosync would
-# leave that link too late. The timers are those of a plan with several links.
-print_advice_on_adding_link() { # COMPARISON
-  local addresses
-  addresses=$(awk '$1 == "link" { printf " %s=%s", $2, $3 }' <<<"$1")
-  if [[ -z $addresses ]]; then return 0; fi
-  echo " To add a link on the network of VRRP, open the UDP ports 5405 to 5412 there, and run this on one node:"
-  echo "   pcs cluster link add$addresses options link_priority=2 ping_interval=200" \
-    "$(print_timeout_for_several_links) pong_count=1"
-  echo "Before you add or replace a node, list both addresses of each node in kp2pcm.yaml, the old one first."
+# The timeout of a cluster's only link is longer than the token, so its failure would cause a split brain despite the new
+# link. pcs changes a link only in a stopped cluster, but `link add` sends the edited file to all nodes and reloads it.
+print_advice_on_adding_link() { # " NODE=ADDRESS..."
+  local timeout
+  timeout=$(print_timeout_for_several_links)
+  echo "To add the link, open the UDP ports 5405 to 5412 on its network, and run this on one node:"
+  echo "   sed -i 's/knet_ping_timeout: .*/knet_${timeout/=/: }/' /etc/corosync/corosync.conf &&" \
+    "pcs cluster link add$1 options ping_interval=200 $timeout pong_count=1"
+  echo "List all addresses of each node in kp2pcm.yaml, the old ones first. If that changes the file, translate again."
 }

@@ -51,7 +51,7 @@ print_rules_for_notify_agent() { # GROUP NODE
   local rule score attribute operation value node
   for rule in $(print_live_value "rules $1"); do
     IFS='|' read -r _ score attribute operation value node <<<"$rule"
-    if [[ ${node:-$2} != "$2" || $attribute == @(\#*|kp_incomplete_*|fail-count-*) ]]; then continue; fi
+    if [[ ${node:-$2} != "$2" || $attribute == @(\#*|kp_cut_off_*|kp_incomplete_*|fail-count-*) ]]; then continue; fi
     if [[ $rule == *'-moves-primary|'* ]]; then continue; fi
     case $score:$operation in
       :defined) echo "$attribute score - -" ;;

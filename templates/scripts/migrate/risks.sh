@@ -58,7 +58,7 @@ does_cluster_have_risk() { # CODE [NODE-THAT-HAS-IT...]
 # would have forbidden this risk.
 may_first_release_have_risk() { # CODE
   if [[ $1 == KP77[1-9] || $1 == KP780 ]]; then return 1; fi
-  [[ $1 == KP@(037|210|224|304|310|312|470|770) ]] || ! awk '/^$/ { exit } /^# Verdict +(Check|As configured|The migration)/ { allows = 1 }
+  [[ $1 == KP@(037|210|224|304|310|312|470) ]] || ! awk '/^$/ { exit } /^# Verdict +(Check|As configured|The migration)/ { allows = 1 }
     /Unread/ { allows = 0 } END { exit !allows }' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null
 }
 

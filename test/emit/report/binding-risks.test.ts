@@ -56,38 +56,19 @@ describe('nopreempt on only one node', () => {
   });
 });
 
-describe('a node that is cut off from the network of its VIP', () => {
+describe('the links of Corosync', () => {
   const listLinks = (...networks: string[]): string =>
     `nodes:\n${[1, 2].map((at) => `  lb${at}: { addresses: [${networks.map((network) => `${network}.1${at}`)}] }\n`).join('')}`;
-  const twoLinks = listLinks('192.0.2', '198.51.100');
 
-  it('stops the migration if Corosync has a second link, until kp2pcm.yaml accepts that', () => {
+  it('do not stop the migration if one of them is on the network of VRRP', () => {
     expect(listStops(renderVrrpPair(), listLinks('192.0.2'))).toEqual([]);
-    expect(listStops(renderVrrpPair(), twoLinks)).toEqual(['KP770']);
-    expect(
-      listStops(renderVrrpPair(), `${twoLinks}accepted: [{ message: KP770, reason: one switch }]`),
-    ).toEqual([]);
+    expect(listStops(renderVrrpPair(), listLinks('192.0.2', '198.51.100'))).toEqual([]);
   });
 
-  it.each([
-    [trackCheck('/usr/bin/ping -c1 192.0.2.254'), []],
-    [trackCheck('/usr/bin/ping -c1 192.0.2.254', -60), []],
-    [trackCheck('/usr/bin/ping -c1 192.0.2.254', -60, 'nopreempt'), ['KP770']],
-    [trackCheck('/usr/bin/mysqladmin ping -s'), ['KP770']],
-  ])('is no risk only if a ping moves the VIP: %j', (instance, codes) => {
-    expect(listStops(renderVrrpPair(instance), twoLinks)).toEqual(codes);
+  it('stop it if the only link is elsewhere, unless the cluster is protected from a split brain', () => {
+    expect(listStops(renderVrrpPair(), listLinks('198.51.100'))).toEqual(['KP224']);
+    expect(listStops(renderVrrpPair(), listLinks('198.51.100'), { quorumDevice: 'qd' })).toEqual([]);
   });
-
-  it('is no risk if the VIP is on another interface than VRRP, because Keepalived did not fail over either', () => {
-    expect(listStops(renderVrrpPair({ addresses: ['198.51.100.1/24 dev eth1'] }), twoLinks)).toEqual([]);
-  });
-
-  it.each([{}, { quorumDevice: 'qd' }])(
-    'stops the migration if the only link is elsewhere, with %j',
-    (options) => {
-      expect(listStops(renderVrrpPair(), listLinks('198.51.100'), options)).toEqual(['KP224']);
-    },
-  );
 });
 
 it('a unicast peer outside the cluster stops the migration', () => {

@@ -114,8 +114,8 @@ it.each([
 
 it.each([
   ['multicast', false, 'Limited: VRRP on a network without a Corosync link.'],
-  ['unicast', true, 'Limited: several Corosync links.'],
-])('a pair with %s on two networks is limited, because a cut of one moves no VIP', (_, isUnicast, text) => {
+  ['unicast', true, ''],
+])('a pair with %s on two networks is stable only with a Corosync link on each', (_, isUnicast, text) => {
   const renderNode = (own, peer) =>
     ['192.0.2', '198.51.100']
       .map((subnet, index) =>
@@ -129,7 +129,7 @@ it.each([
       )
       .join('');
   const { plan } = planNodes({ lb1: renderNode(1, 2), lb2: renderNode(2, 1) });
-  for (const shown of renderForReviewers(plan)) expect(shown).toContain(` ${text}`);
+  expect(nameFeaturesOutsideStableTier(plan)).toBe(text);
 });
 
 it.each([

@@ -18,6 +18,7 @@ const parametersOfAgents: Readonly<Record<AgentName, string>> = {
   address: vip,
   addresses: 'addresses=192.0.2.11/24%eth0 arp_count=1',
   fifo: 'path=$HA_RSCTMP/../$id',
+  neighbours: 'interface=eth0 attribute=kp_cut_off_eth0',
   notify: 'name=VI_1',
   'preempt-delay': check,
   'promote-secondaries': 'interfaces=eth0',

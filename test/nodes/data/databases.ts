@@ -203,6 +203,5 @@ export function withTwoLinks(product: Product): Product {
   const lines = nodeNames.map(
     (node) => `  ${node}: { addresses: [${addressOf(node)}, ${secondAddressOf(node)}] }\n`,
   );
-  const accepted = 'accepted: [{ message: KP770, reason: the test network has no gateway }]\n';
-  return { ...product, yaml: `${product.yaml}${accepted}nodes:\n${lines.join('')}` };
+  return { ...product, yaml: `${product.yaml}nodes:\n${lines.join('')}` };
 }

@@ -1,4 +1,5 @@
 import { pause } from '../harness/live-cluster.ts';
+import { cutNetworkEvents } from './cut-network-events.ts';
 import {
   allTargets,
   breakService,
@@ -114,6 +115,7 @@ export const events: Readonly<Record<string, GateEvent>> = {
     cause: run(`rm -f /etc/keepalived/*.kp2pcm; ${breakService}`),
     only: { target: 'active', forms: ['default', 'managed'] },
   },
+  ...cutNetworkEvents,
   ...serviceEvents,
   ...systemdEvents,
   ...keywordEvents,

@@ -214,7 +214,6 @@ export const forms: Readonly<Record<string, Form>> = {
     options: ['--plain'],
     hasSecondNetwork: true,
     settings: {
-      accepted: [{ message: 'KP770', reason: 'The form needs two Corosync links.' }],
       nodes: Object.fromEntries(
         ['lb1', 'lb2'].map((node) => [node, { addresses: [getOwnAddress(node), getSecondAddress(node)] }]),
       ),

@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { useTemporaryDirectory } from '../../cli/cli-run.ts';
 import {
-  buildConfigBlock,
   renderKeepalivedConf,
   type Setup,
   startKeepalived,
@@ -23,19 +22,6 @@ const setup = (node: string): Setup => ({
       lines: node === 'lb1' ? ['state MASTER'] : [],
     },
   ],
-});
-/** The client is the gateway. */
-const setupWithPing = (node: string): Setup => ({
-  lines: buildConfigBlock(
-    'vrrp_script gateway',
-    'script "/usr/bin/ping -c 1 -W 1 192.0.2.100"',
-    'interval 2',
-    'fall 2',
-  ),
-  instances: setup(node).instances.map((instance) => ({
-    ...instance,
-    lines: [...(instance.lines ?? []), ...buildConfigBlock('track_script', 'gateway')],
-  })),
 });
 const banner = 'Authorised users only';
 const migrate = 'migrate.sh --yes --peer lb2 --password-file password';
@@ -60,8 +46,8 @@ describe.skipIf(!canRunClusterTests())('a pair whose node names belong to a mana
   });
   afterAll(() => cluster?.destroy());
 
-  async function translate(yaml: string, options: readonly string[] = [], translated = setup): Promise<void> {
-    workplace.write({ 'keepalived.conf': renderKeepalivedConf(translated, 'lb1'), 'kp2pcm.yaml': yaml });
+  async function translate(yaml: string, options: readonly string[] = []): Promise<void> {
+    workplace.write({ 'keepalived.conf': renderKeepalivedConf(setup, 'lb1'), 'kp2pcm.yaml': yaml });
     const { stdout, stderr } = await workplace.kp2pcm([...options, 'keepalived.conf']);
     expect(stdout, stderr).not.toBe('');
     await cluster.writeFile('lb1', '/root/migrate.sh', stdout);
@@ -73,6 +59,9 @@ describe.skipIf(!canRunClusterTests())('a pair whose node names belong to a mana
     expect(result.stdout).not.toContain(banner);
     return requireExitStatus(status, result);
   }
+
+  const listLinkTimeouts = async () =>
+    (await cluster.run('lb2', 'cat /etc/corosync/corosync.conf')).match(/(?<=knet_ping_timeout: )\d+/g);
 
   async function expectHarmlessFailureOfManagement(): Promise<void> {
     const pings = await pingDuring(cluster, 'no management network', [vip], async () => {
@@ -112,27 +101,22 @@ describe.skipIf(!canRunClusterTests())('a pair whose node names belong to a mana
   it('is migrated with its risks accepted, and an update prints a command that makes it independent', async () => {
     await translate('{}');
     await runScript(0, `${migrate} --accept-risk KP771 --accept-risk KP778`);
-    const [command = 'false'] = /pcs cluster link add .*/.exec(await runScript(0, migrate)) ?? [];
+    const [command = 'false'] = /sed -i .* pcs cluster link add .*/.exec(await runScript(0, migrate)) ?? [];
     await cluster.run('lb1', command);
+    expect(await listLinkTimeouts()).toEqual(['650', '650']);
     // A new token rewrites the timers, which must fit two links although the plan has one.
     await translate('cluster: { token: 2s }');
     expect(await runScript(0, migrate)).not.toContain('than VRRP');
-    const settings = await cluster.run('lb2', 'cat /etc/corosync/corosync.conf');
-    expect(settings.match(/(?<=knet_ping_timeout: )\d+/g)).toEqual(['1000', '1000']);
+    expect(await listLinkTimeouts()).toEqual(['1000', '1000']);
     await runScript(0, '/var/lib/kp2pcm/cluster/scripts/check.sh --brief');
     await expectHarmlessFailureOfManagement();
   });
 
-  // Corosync still reaches the node on the management network, so only the check that Known faults advises moves the VIP.
-  it('moves the VIP off a node that is cut off but keeps its carrier, once it pings the gateway', async () => {
-    for (const node of cluster.nodes)
-      await cluster.writeFile(
-        node,
-        '/etc/keepalived/keepalived.conf',
-        renderKeepalivedConf(setupWithPing, node),
-      );
-    await translate('cluster: { token: 2s }', [], setupWithPing);
-    await runScript(0, migrate);
+  // Corosync still reaches the node on the management network.
+  it('moves the VIP off a node that is cut off but keeps its carrier, once the plan has both links', async () => {
+    const links = [1, 2].map((at) => `node${at}: { addresses: [198.51.100.${at}, 192.0.2.${at}] }`);
+    await translate(`cluster: { token: 2s }\nnodes: { ${links.join(', ')} }`);
+    expect(await runScript(0, migrate)).not.toContain('lacks a Corosync link');
     const [pings] = await pingDuring(cluster, 'a cut of the active node', [vip], async () => {
       await pause(2000);
       await cluster.runNetworkScript('ip link set port-lb1 nomaster');
@@ -141,6 +125,8 @@ describe.skipIf(!canRunClusterTests())('a pair whose node names belong to a mana
     });
     expect(pings?.changes.map(([, node]) => node)).toEqual(['lb1', 'lb2']);
     expect(pings?.longestGapMs).toBeLessThan(10_000);
+    const { stdout } = await cluster.tryRun('lb2', 'bash /var/lib/kp2pcm/cluster/scripts/check.sh');
+    expect(stdout).toContain('lb1 is cut off from the network on eth0');
     await cluster.runNetworkScript('ip link set port-lb1 master segment');
     await waitForVipsOnNodes(cluster, new Map([[vip, 'lb1']]));
   });

@@ -9,7 +9,6 @@ import { escapeToSingleLine } from '../../../shell/quote-text.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { createPlaceFormatter } from '../places.ts';
 import { describeDataScripts, groupDataScriptsByTarget } from '../scripts.ts';
-import { canVipStayOnCutOffNode } from './cut-off-node.ts';
 import { graveWarnings } from './grave-warnings.ts';
 import { type RiskKind, riskKinds } from './risk-kinds.ts';
 import {
@@ -68,19 +67,11 @@ export function listRisks(plan: Plan): Risk[] {
 
 function listRisksOfLinks(plan: Plan): Risk[] {
   const warnings = findWarnings(plan, 'KP224');
-  if (warnings.length > 0)
-    return [
-      { ...describeRiskOfMissingLinks(plan), code: 'KP224', isNew: true, accepted: joinReasons(warnings) },
-    ];
-  if (!canVipStayOnCutOffNode(plan)) return [];
-  const firstStep = 'track a vrrp_script without a weight that pings the gateway of each network of VRRP';
-  return [{ ...cutOffNode, finding: riskFindings.cutOffNode, firstStep, isNew: true }];
+  if (warnings.length === 0) return [];
+  return [
+    { ...describeRiskOfMissingLinks(plan), code: 'KP224', isNew: true, accepted: joinReasons(warnings) },
+  ];
 }
-
-const cutOffNode: Risk = {
-  kind: 'failover-lost',
-  text: 'If the active node is cut off from the network of a VIP but keeps its carrier, Corosync still reaches it on another network. Unlike with Keepalived, the VIP stays there.',
-};
 
 function describeRiskOfMissingLinks(plan: Plan): Risk {
   if (canLostLinkCauseLastingSplitBrain(plan))
@@ -90,7 +81,6 @@ function describeRiskOfMissingLinks(plan: Plan): Risk {
         'Corosync has only one link. If the active node loses it, the VIPs of a group that does not need this link ' +
         'stay there, and another node starts them too. That lasts until the link is back. With Keepalived, these VIPs stayed on one node.',
     };
-  if (canVipStayOnCutOffNode(plan)) return cutOffNode;
   return {
     kind: 'vips-move-differently',
     text: 'Corosync does not have a link on each network of VRRP. A failure of its network then affects the VIPs outside that network too.',
