@@ -70,6 +70,13 @@ describe.skipIf(!canRun)('ocf:kp2pcm:neighbours', { timeout: 90_000 }, () => {
     },
   );
 
+  it('starts at once if no node knows a host', async () => {
+    const { act } = await createNetwork(families.IPv4);
+    const beganMs = Date.now();
+    expect(act('start', 'lb1')).toEqual([]);
+    expect(Date.now() - beganMs).toBeLessThan(5000);
+  });
+
   it('takes no old answer for a proof when the whole network fails and returns', async () => {
     const { run, act } = await createNetwork(families.IPv4);
     for (const node of ['lb1', 'lb2']) run(node, 'ip route add default via 192.0.2.3');
