@@ -18,8 +18,4 @@ warn_of_missing_links() {
     if [[ $is_missing == no ]]; then continue; fi
     warn "The cluster lacks a Corosync link of the plan:$pairs. $(print_advice_on_adding_link "$pairs")"
   done
-  # The only link of a cluster keeps its long timeout, so that a node may pause.
-  if ! on_node "${cluster[inside]%% *}" grep -q ring1_addr /etc/corosync/corosync.conf; then
-    link_timers=("${link_timers[@]/#ping_timeout=*/ping_timeout=$((TOKEN * 3))}")
-  fi
 }

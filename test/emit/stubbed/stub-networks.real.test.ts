@@ -116,7 +116,7 @@ describe('a plan with two links', () => {
       `this_node=lb1 reachable_nodes=(lb1 lb2)
       is_cluster_created_by_migration() { :; }
       for_each_pcs_or_cibadmin_command cluster parse_cluster_setup_command
-      detect_existing_cluster; warn_of_missing_links; update_corosync_settings`,
+      collect_node_facts; update_corosync_settings`,
     );
     expect(world.readFile(file)).toMatch(/knet_ping_timeout: 3900\n *knet_pong_count: 1/);
   });
