@@ -5,6 +5,7 @@
 // while another node reaches the network, so one network never bans all nodes.
 import { listInstanceConfigsWithNodeNames } from '../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
+import type { BoundDirective } from '../../keepalived/words/bound-directive.ts';
 import { cutOffNodeRule as name } from '../../plan/cut-off-node.ts';
 import type { LocationRule } from '../../plan/plan.ts';
 import {
@@ -18,8 +19,14 @@ import type { MovingGroup } from '../model/moving-group.ts';
 import type { Rule, RuleContext } from '../rule.ts';
 import { findGapInCorosyncLinks, listCorosyncLinks } from './corosync-links.ts';
 
-/** The name of the interface on each node of a group. */
-type Network = Readonly<Record<string, string>>;
+/** A network on which a group has both adverts and a VIP. */
+interface NetworkUse {
+  readonly group: string;
+  /** The name of the interface on each node of the group. */
+  readonly network: Readonly<Record<string, string>>;
+  /** The `interface` lines of the instances that send those adverts. */
+  readonly lines: readonly BoundDirective[];
+}
 
 export const cutOffNode: Rule = {
   name,
@@ -28,30 +35,37 @@ export const cutOffNode: Rule = {
   translateToPacemaker(context) {
     const hasSeveralLinks = listCorosyncLinks(context).length > 1;
     const gap = findGapInCorosyncLinks(context);
-    const uses = context.groups.flatMap((group) =>
-      listNetworksWithAdvertsAndVips(group)
-        .filter((network) => hasSeveralLinks || gap?.unlinked.includes(network[gap.node] ?? ''))
-        .map((network) => ({ group: group.id, network })),
-    );
+    const uses = context.groups
+      .flatMap(listNetworkUses)
+      .filter(({ network }) => hasSeveralLinks || gap?.unlinked.includes(network[gap.node] ?? ''));
     return [...groupByKey(uses, ({ network }) => JSON.stringify(network)).values()].map((same) =>
-      watchNetwork(context, same[0].network, new Set(same.map(({ group }) => group))),
+      watchNetwork(context, same),
     );
   },
 };
 
-function listNetworksWithAdvertsAndVips({ source, nodes, addresses, vmacs }: MovingGroup): Network[] {
+function listNetworkUses({ id: group, source, nodes, addresses, vmacs }: MovingGroup): NetworkUse[] {
   if (nodes.length < 2) return [];
   const members = listInstanceConfigsWithNodeNames(source);
-  return [...addresses.map(({ interfaces }) => interfaces), ...vmacs.map(({ bases }) => bases)].filter(
-    (network) => members.some(({ node, configured }) => configured.interface.value === network[node]),
-  );
+  const networks = [...addresses.map(({ interfaces }) => interfaces), ...vmacs.map(({ bases }) => bases)];
+  return [...groupByKey(networks, (network) => JSON.stringify(network)).values()].flatMap(([network]) => {
+    const lines = members
+      .filter(({ node, configured }) => configured.interface.value === network[node])
+      .map(({ configured }) => configured.interface.from ?? configured.directive);
+    return lines.length > 0 ? { group, network, lines } : [];
+  });
 }
 
-function watchNetwork({ cluster, ids }: RuleContext, network: Network, groups: Set<string>): Contribution {
-  const [link = '', ...otherNames] = new Set(Object.values(network));
+function watchNetwork(
+  { cluster, ids }: RuleContext,
+  uses: readonly [NetworkUse, ...NetworkUse[]],
+): Contribution {
+  const [{ network }] = uses;
+  const [link = '', ...otherNames] = [...new Set(Object.values(network))].sort();
   const id = ids.reserveId(`neighbours-${link}`);
   const attribute = ids.reserveUniqueNodeAttributeName('kp_cut_off', link);
-  const explain = (why: string) => describeOriginOfClusterElement(name, 'equivalent', why, []);
+  const explain = (why: string, lines: NetworkUse['lines']) =>
+    describeOriginOfClusterElement(name, 'equivalent', why, lines);
   const primitive = createPrimitive({
     id,
     agent: 'ocf:kp2pcm:neighbours',
@@ -66,6 +80,7 @@ function watchNetwork({ cluster, ids }: RuleContext, network: Network, groups: S
     meta: retriedAfterFailure,
     origin: explain(
       `sets ${attribute} to 1 on a node that reaches no host on ${link}, while another node does`,
+      uses.flatMap(({ lines }) => lines),
     ),
   });
   const { resources, constraints } = createCloneLimitedToNodes(
@@ -74,8 +89,8 @@ function watchNetwork({ cluster, ids }: RuleContext, network: Network, groups: S
     cluster,
     (node) => `nothing on ${node} depends on ${link}`,
   );
-  const bans = [...groups].map(
-    (group): LocationRule => ({
+  const bans = uses.map(
+    ({ group, lines }): LocationRule => ({
       kind: 'rule',
       id: `${group}-${id}`,
       resource: group,
@@ -83,7 +98,7 @@ function watchNetwork({ cluster, ids }: RuleContext, network: Network, groups: S
       attribute,
       operation: 'eq',
       value: '1',
-      origin: explain(`cannot run on a node that is cut off from the network on ${link}`),
+      origin: explain(`cannot run on a node that is cut off from the network on ${link}`, lines),
     }),
   );
   return { resources, constraints: [...constraints, ...bans] };
