@@ -25,5 +25,9 @@ export function countPolledLinks(plan: Plan): number {
 /** Estimates the CPU time per minute of an idle node, without the cost of the user's checks and services. */
 export function estimateIdleProcessorTimeMs(plan: Plan): number {
   const profile = profileOf(plan);
-  return idleCostMs[profile] + (profile === 'standard' ? (countPolledLinks(plan) - 1) * linkCostMs : 0);
+  const { primitives } = getResourceLookupTables(plan);
+  // The agent neighbours costs about as much for each network as ethmonitor does for a link.
+  const networks = primitives.filter(({ agent }) => agent === 'ocf:kp2pcm:neighbours').length;
+  const furtherLinks = profile === 'standard' ? countPolledLinks(plan) - 1 : 0;
+  return idleCostMs[profile] + (furtherLinks + networks) * linkCostMs;
 }
