@@ -40,7 +40,7 @@ const commandAbbreviations: readonly (readonly [RegExp, string])[] = [
   [/^pcs resource clone \S+ meta interleave=true$/, ''],
   [/ clone$/, ''],
   [/^pcs resource meta \S+ resource-stickiness=0 failure-timeout=60s$/, ''],
-  [/ failure-timeout=60s$/, ''],
+  [/(?<=^pcs resource meta .*) failure-timeout=60s$/, ''],
   [/ ocf:kp2pcm:vip (.*) op monitor interval=30s timeout=20s meta allow-migrate=true$/, ' migrating $1'],
   [/ op monitor interval=(?:10|30)s timeout=20s$/, ''],
   [/^(pcs constraint .*) id=\S+( constraint-id=\S+)?/, '$1'],

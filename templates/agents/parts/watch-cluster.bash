@@ -66,13 +66,13 @@ should_defend_vips() {
 # After a split brain, Pacemaker may stop one copy of a VIP without restarting the other. Clients would then keep
 # sending to the node that has stopped it. So each new stop on another node causes an announcement.
 watch_cluster() {
-  local kind id stops vips epoch is_whole own stopped first_own=()
+  local kind id stops vips epoch is_whole own stopped first_own=() interval=5
   local -A announced
   while true; do
-    sleep 5 # A script with `killall sleep` must not end the loop.
+    sleep "$interval" # A script with `killall sleep` must not end the loop.
     make_room_in_shared_memory
     find_own_name
-    epoch='' is_whole=yes own=() stopped=()
+    epoch='' is_whole=yes own=() stopped=() interval=5
     # shellcheck disable=SC2206 # one word for each VIP
     while read -r kind id _ _ stops vips; do
       case $kind in
@@ -93,7 +93,8 @@ watch_cluster() {
     if [[ $is_whole == yes ]]; then
       first_own=("${own[@]}")
     elif ((${#first_own[@]} > 0)) && should_defend_vips; then
-      announce_vips "${first_own[@]}"
+      # The peer repeats its announcements for a few seconds.
+      announce_vips "${first_own[@]}" && interval=2
     fi
   done
 }

@@ -14,7 +14,7 @@ const dropTraffic = (target: Target, ...directions: readonly (keyof typeof rules
   only: { target, forms: ['default', 'quorum'] },
 });
 
-/** The active node announces its VIPs every 5 s while its peer is gone. Keepalived needs at most 1.2 s. */
+/** The active node needs up to 5 s to see that its peer is gone, and the peer announces the VIPs for 4 s. Keepalived needs at most 1.2 s. */
 const ceilingMs = 10_000;
 
 const vip = webOnIpv6.vip;
