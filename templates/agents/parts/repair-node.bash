@@ -1,16 +1,32 @@
+# A standby can have a VIP on lo, and a link-local one on another interface.
+# shellcheck disable=SC2046 # one word for each VIP
+locate_all_vips() { locate_vips $(read_resource_parameters "$vip_agents" ip) | grep -v -e %lo$ -e ^fe80:; }
+
 # Each command of Pacemaker needs room in /dev/shm, so that no check can report without it. The limit of 128 MB keeps a
-# runaway writer from getting more of the memory. The checks that have failed meanwhile need a cleanup.
+# runaway writer from getting more of the memory.
 make_room_in_shared_memory() {
   local blocks free block_size
   read -r blocks free block_size < <(stat --file-system --format '%b %a %S' /dev/shm)
-  if ((blocks > 0 && free * block_size < 16 << 20)); then
-    lacked_room=yes
-    if ((enlargements++ >= 4)); then return; fi
-    echo '/dev/shm is nearly full, and gets 32 MB more.'
-    mount -o "remount,size=$((blocks * block_size + (32 << 20)))" /dev/shm
-  elif [[ -n $lacked_room ]] && crm_resource --cleanup --node "$self" >/dev/null; then
-    lacked_room=''
+  if ((blocks == 0 || free * block_size >= 16 << 20)); then
+    if [[ -e $lacked_room ]] && recover_from_lack_of_room; then rm "$lacked_room"; fi
+    return
   fi
+  # After 25 s, pacemakerd kills the daemons that it cannot reach. That moves the VIPs to a node whose checks work.
+  # But a standby must keep its daemons, which can take over with the connections that they have.
+  if [[ -e $lacked_room ]] && ((free * block_size < 1 << 20)) && [[ -z $(locate_all_vips) ]]; then
+    pkill -STOP -x pacemakerd
+  fi
+  : >"$lacked_room"
+  if ((enlargements++ >= 4)); then return; fi
+  echo '/dev/shm is nearly full, and gets 32 MB more.'
+  mount -o "remount,size=$((blocks * block_size + (32 << 20)))" /dev/shm
+}
+
+# systemd does not restart Pacemaker after the exit code 100. The checks that have failed meanwhile need a cleanup.
+recover_from_lack_of_room() {
+  pkill -CONT -x pacemakerd
+  if [[ $(systemctl show --value --property ExecMainStatus pacemaker) == 100 ]]; then systemctl start pacemaker; fi
+  ! runs_pacemaker || crm_resource --cleanup --node "$self" >/dev/null
 }
 
 # After one failed write, Pacemaker keeps the CIB only in memory. SIGPIPE turns the writes on again, and a changed
@@ -36,9 +52,8 @@ give_up_orphaned_vips() { # EPOCH, which is empty if Pacemaker does not answer
   inspect_interfaces
   own=$(list_own_vips | sort)
   [[ -n $own ]] && taken=$(list_vips_of_peer | grep -xF "$own" | sort) || return
-  if [[ $taken == "$own" ]]; then taken=$(read_resource_parameters "$vip_agents" ip); fi
-  # shellcheck disable=SC2086 # one word for each VIP
-  for place in $(locate_vips $taken | grep -v -e %lo$ -e ^fe80:); do
+  for place in $(locate_all_vips); do
+    if [[ $taken != "$own" ]] && ! grep -qxF "${place%%[/%]*}" <<<"$taken"; then continue; fi
     echo "Pacemaker does not answer, and another node has taken over. Deleting $place."
     ip address del "${place%\%*}" dev "${place#*%}"
   done

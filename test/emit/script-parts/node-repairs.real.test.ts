@@ -44,6 +44,24 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
     expect(await listCalls(code, `{ (watch_cluster); ${printSize}; }`)).toEqual(calls);
   });
 
+  const runaway = `write_cib; pkill() { echo "$1" >&2; }; for _ in 1 2; do ${fill}; make_room_in_shared_memory; done`;
+  it.concurrent.each([
+    [
+      'suspends pacemakerd on a standby until there is room',
+      'ip addr flush eth0 scope global',
+      ['-STOP', '-CONT'],
+    ],
+    ['lets pacemakerd give up on the active node', ':', ['-CONT']],
+    [
+      'starts a Pacemaker that has given up when there is room',
+      'systemctl() { case $1 in show) echo 100 ;; start) echo "$*" >&2 ;; esac; }',
+      ['-CONT', 'start pacemaker'],
+    ],
+  ])('%s', async (_, code, calls) => {
+    const command = `{ ${runaway}; rm /dev/shm/full; for _ in 1 2; do make_room_in_shared_memory; done; }`;
+    expect(await listCalls(`self=lb1; ${code}`, command)).toEqual([...calls, '--cleanup --node lb1']);
+  });
+
   const oldFile = `cib=/run/disk/cib.xml; mkdir /run/disk; mount -t tmpfs -o size=8m none /run/disk
     pkill() { echo "$*" >&2; }; crm_attribute() { echo "$2" >&2; }; echo '<cib admin_epoch="7" epoch="0">' >$cib`;
   it.concurrent.each([

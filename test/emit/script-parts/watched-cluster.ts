@@ -42,6 +42,7 @@ write_cib() {
 END
 }
 crm_node() { echo lb1; }
+systemctl() { :; }; pkill() { :; }
 crm_resource() { echo "$*" >&2; }
 timeout() { printf 'addr = 10.0.0.5\\n'; }
 sleep() {

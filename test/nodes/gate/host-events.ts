@@ -73,6 +73,14 @@ export const hostEvents: Readonly<Record<string, GateEvent>> = {
     forbidsSplitBrain: true,
     only: onlyOn('active'),
   },
+  'runaway-writer-on-standby': {
+    cause: inTurn(onPeer(fillSharedMemory(writeForEver)), wait(35), powerOff),
+    repair: inTurn(onPeer(emptySharedMemory), powerOn),
+    disablesNode: true,
+    // The takeover waits for the link monitor and the checks, whose restarts fail. It took 10 s, and 3.6 s with room.
+    ceilingMs: 20_000,
+    only: onlyOn('active'),
+  },
   'network-restarts': {
     cause: run(`for _ in {1..7}; do ${restartNetwork}; done`),
     only: onlyOn('both'),
