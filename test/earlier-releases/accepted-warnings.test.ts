@@ -51,7 +51,7 @@ describe('an `accepted` entry that quotes the first line of a warning from an ea
 });
 
 it('the tables of earlier wordings are frozen, because a new entry has only names', () => {
-  expect(rewordings).toHaveLength(105);
+  expect(rewordings).toHaveLength(108);
 });
 
 describe('convertWarningToEarlierWording', () => {

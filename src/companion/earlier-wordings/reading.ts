@@ -10,12 +10,6 @@ export const readingRewordings: readonly Rewording[] = [
     now: 'Keepalived does not treat {sign} as a quote',
     earlier: '{sign} is not a quote to Keepalived',
   },
-  // Earlier releases named the character, which can be any in the upper half of Latin-1.
-  ...Array.from({ length: 128 }, (_, index) => ({
-    code: 'KP063',
-    now: 'a character is not UTF-8',
-    earlier: `'${String.fromCharCode(128 + index)}' is not UTF-8`,
-  })),
   {
     code: 'KP101',
     now: 'a check has no effect: unknown keyword',
