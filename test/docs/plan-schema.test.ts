@@ -52,6 +52,7 @@ it('every field of docs/plan.schema.json occurs in some test plan', () => {
   const further = [
     { plan: samplePlans['related'] },
     { plan: { ...samplePlans['related'], plain: true, isCollected: true, untestedSystems: ['rhel 9.4'] } },
+    { plan: { ...samplePlans['related'], warnings: [{ code: 'KP730', controls: ['/etc/cron.d/watch:1'] }] } },
     // Only stored plans have such an offer.
     {
       plan: {

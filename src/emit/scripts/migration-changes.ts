@@ -9,7 +9,7 @@ const clusterStep: readonly NodeChange[] = [
   ['quorum-device-machine', 'With --install, and after a question of its own, sets up what the quorum device lacks. A new Corosync is masked there meanwhile.', 'systemctl mask; apt-get install pcs corosync-qnetd (or dnf install); systemctl unmask; pcs qdevice setup; systemctl enable --now pcsd corosync-qnetd; chpasswd (for hacluster)'],
   ['cluster', 'If hacluster has no password, sets the one you enter.', 'chpasswd'],
   ['cluster', "Removes only an EMPTY cluster, left by Debian's packages or an interrupted run.", 'pcs cluster kill; pcs cluster destroy'],
-  ['cluster', 'Creates and starts cluster() below. Corrects its timers, and sets knet_mtu: 1200, unless the cluster is yours.', 'pcs host auth; pcs cluster setup; crm_attribute --name dc-deadtime; pcs cluster start; pcs cluster enable; pcs cluster config update; pcs cluster reload', '/etc/corosync/ /etc/pacemaker/ /var/lib/pacemaker/ /var/lib/pcsd/'],
+  ['cluster', 'Creates and starts cluster() below, with knet_mtu: 1200. An update corrects these settings.', 'pcs host auth; pcs cluster setup; crm_attribute --name dc-deadtime; pcs cluster start; pcs cluster enable; pcs cluster config update; pcs cluster reload', '/etc/corosync/ /etc/pacemaker/ /var/lib/pacemaker/ /var/lib/pcsd/'],
   ['quorum-device-setup', 'Makes quorum_device() below vote. A device that you have added stays.', 'pcs host auth; pcs quorum device; pcs cluster sync; systemctl enable corosync-qdevice; systemctl restart corosync-qdevice'],
   ['quorum-device-pin', 'Records the address of the quorum device, if only DNS knows its name.', '', '/etc/hosts'],
   ['own-address-setup', 'Sets promote_secondaries=1, so stopping a VIP removes no other address.', '', '/etc/sysctl.d/60-kp2pcm.conf'],

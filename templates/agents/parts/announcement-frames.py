@@ -19,7 +19,7 @@ def frames(address, interface):
             arp = struct.pack(">HHHBBH", 0x0806, 1, 0x0800, 6, 4, operation)
             yield everyone + mac + arp + mac + ip + mac + ip
         return
-    ip, group = (socket.inet_pton(socket.AF_INET6, text) for text in (address, "ff02::1"))
+    ip, group = (socket.inet_pton(socket.AF_INET6, one) for one in (address, "ff02::1"))
     # Without its flag hosts would forget a router.
     router = read(f"/proc/sys/net/ipv6/conf/{interface}/forwarding") != "0"
     flags = 0xA0000000 if router else 0x20000000

@@ -106,7 +106,7 @@ restore_deleted_vips() {
   if has_property maintenance-mode true; then return; fi
   find_own_name
   while read -r kind id agent group _ vip; do
-    if [[ "$kind $agent" != 'own IPaddr2' || $group == "$restored" || -n $(ip -o addr show to "$vip") ]]; then continue; fi
+    [[ "$kind $agent" == 'own IPaddr2' && $group != "$restored" && -z $(ip -o addr show to "$vip") ]] || continue
     restored=$group
     echo "$vip has been deleted. Pacemaker probes $id again."
     crm_resource --refresh --force --resource "$id" --node "$self" </dev/null >/dev/null

@@ -121,7 +121,10 @@ describe('the plain rollback.sh', () => {
       ...onBothNodes('pcs cluster destroy'),
       ...onBothNodes('systemctl stop kp2pcm-own-address'),
       ...onBothNodes(
-        'rm -f /etc/systemd/system/kp2pcm-own-address.service /etc/systemd/system/{corosync,pcsd,pcsd-ruby}.service.d/kp2pcm.conf',
+        'rm -f /etc/systemd/system/kp2pcm-own-address.service /etc/systemd/system/corosync.service.d/kp2pcm.conf',
+      ),
+      ...onBothNodes(
+        'rm -f /etc/systemd/system/pcsd.service.d/kp2pcm.conf /etc/systemd/system/pcsd-ruby.service.d/kp2pcm.conf',
       ),
       ...onBothNodes(
         'rm -f /usr/local/sbin/kp2pcm-own-address /etc/kp2pcm-own-address.conf /etc/sysctl.d/60-kp2pcm.conf',
