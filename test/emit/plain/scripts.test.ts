@@ -6,6 +6,7 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
 import { planNodes, translateNodes, translateSingleFile } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
+import { ownAddressProgram } from '../script-parts/own-address-program.ts';
 import { plainPlans, plainTranslations } from './plain-plans.ts';
 
 const plain: TranslateOptions = { agents: 'standard', plain: true };
@@ -85,9 +86,11 @@ describe('the plain scripts of every fixture', () => {
     },
   );
 
-  it('contain no Python and redefine no command', () => {
+  it('contain no Python outside kp2pcm-own-address, and redefine no command', () => {
     const pattern = /^import |python3? -|^(?:pcs|ssh|systemctl|ip|cibadmin)\(\)/m;
-    const offending = plainPlans.filter(({ plan }) => pattern.test(emitStandaloneMigrateScript(plan)));
+    const offending = plainPlans.filter(({ plan }) =>
+      pattern.test(emitStandaloneMigrateScript(plan).replace(ownAddressProgram, '')),
+    );
     expect(offending.map(({ name }) => name)).toEqual([]);
   });
 
