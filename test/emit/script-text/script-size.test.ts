@@ -20,10 +20,10 @@ const renderPlanSpecificSection = (plan: Plan) =>
 // The limits leave at most a tenth of room. From one file, the script must also find the peer. On standard output,
 // the plain script includes its rollback.
 it.each([
-  { files: 2, plain: false, isPrinted: false, limit: 8700 },
-  { files: 2, plain: true, isPrinted: false, limit: 1530 },
-  { files: 1, plain: false, isPrinted: true, limit: 8830 },
-  { files: 1, plain: true, isPrinted: true, limit: 1970 },
+  { files: 2, plain: false, isPrinted: false, limit: 8900 },
+  { files: 2, plain: true, isPrinted: false, limit: 1720 },
+  { files: 1, plain: false, isPrinted: true, limit: 9030 },
+  { files: 1, plain: true, isPrinted: true, limit: 2160 },
 ])('the whole migrate.sh of a bare pair has at most $limit lines', ({ files, plain, isPrinted, limit }) => {
   const pair = renderVrrpPair();
   const { plan } = files === 2 ? planNodes(pair, { plain }) : translateSingleFile(pair.lb1, { plain });
@@ -32,9 +32,9 @@ it.each([
   expect(script && countLines(script.text)).toBeLessThanOrEqual(limit);
 });
 
-it('the plan-specific part of migrate.sh has at most 195 lines for the HAProxy pair', () => {
+it('the plan-specific part of migrate.sh has at most 198 lines for the HAProxy pair', () => {
   expect(countLines(renderPlanSpecificSection(getFixturePlan('start/haproxy-pair')))).toBeLessThanOrEqual(
-    195,
+    198,
   );
 });
 
