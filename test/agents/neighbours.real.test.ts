@@ -70,6 +70,17 @@ describe.skipIf(!canRun)('ocf:kp2pcm:neighbours', { timeout: 90_000 }, () => {
     },
   );
 
+  it.each(Object.entries(families))(
+    'does not mark a standby that has no %s address in the network of the gateway',
+    async (_, prefix) => {
+      const { run, act } = await createNetwork(prefix);
+      run('lb1', `ip route add default via ${prefix}3`);
+      run('lb2', 'ip address flush dev eth0');
+      act('start', 'lb1', 'lb2');
+      expect(act('monitor', 'lb1', 'lb2')).toEqual([]);
+    },
+  );
+
   it('starts at once if no node knows a host', async () => {
     const { act } = await createNetwork(families.IPv4);
     const beganMs = Date.now();

@@ -16,7 +16,7 @@ const cutNetwork = { cause: cut, repair: rejoin, disablesNode: true, forbidsSpli
 /** This outlasts the time that a cut-off node needs to lose its VIPs. */
 const quietMs = 9000;
 const rolesBefore = '/run/roles-before';
-const otherHosts = 'ether type arp arp saddr ip != { 192.0.2.1, 192.0.2.2 }';
+const otherHosts = 'ether type arp arp saddr ip != { 0.0.0.0, 192.0.2.1, 192.0.2.2 }';
 
 export const cutNetworkEvents: Readonly<Record<string, GateEvent>> = {
   // The standby has never talked to the client, and the client asks for no address again.
