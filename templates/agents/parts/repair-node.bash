@@ -14,7 +14,8 @@ make_room_in_shared_memory() {
   # After 25 s, pacemakerd kills the daemons that it cannot reach. That moves the VIPs to a node whose checks work.
   # But a standby must keep its daemons, which can take over with the connections that they have.
   if [[ -e $lacked_room ]] && ((free * block_size < 1 << 20)) && [[ -z $(locate_all_vips) ]]; then
-    pkill -STOP -x pacemakerd
+    # A suspended pacemakerd would hold up a shutdown.
+    pkill "-$(systemctl is-active --quiet pacemaker && echo STOP || echo CONT)" -x pacemakerd
   fi
   : >"$lacked_room"
   if ((enlargements++ >= 4)); then return; fi
@@ -41,6 +42,13 @@ resume_saving_of_cib() { # CURRENT-EPOCH
   next_attempt=$((SECONDS + 60))
   echo 'The configuration is not on the disk. Pacemaker saves it again.'
   pkill -PIPE -x pacemaker-based && crm_attribute --name last-lrm-refresh --update "$(date +%s)"
+}
+
+# Pacemaker would wait for at least a minute. Each attempt can move a disk, so they are 15 s apart.
+retry_failed_start() { # RESOURCE
+  if ((SECONDS < next_retry)); then return; fi
+  next_retry=$((SECONDS + 15))
+  crm_resource --cleanup --force --resource "$1" --node "$self" >/dev/null
 }
 
 # Without fencing, nothing stops the VIPs of a node whose Pacemaker has failed for good, and its peer starts them too.

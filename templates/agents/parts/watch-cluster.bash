@@ -3,7 +3,7 @@
 #   offline NODE                       This node is not in the cluster.
 #   own ID AGENT GROUP STOPS VIP...    This resource runs only here. STOPS identifies the operations that have left it
 #                                      stopped on the other online nodes.
-#   banned ID                          This VIP resource has failed to start here, and runs nowhere.
+#   banned ID                          This VIP has failed to start on all online nodes, and no VIP of its group runs.
 describe_cluster() {
   # shellcheck disable=SC2016 # awk expands it
   local program='
@@ -11,11 +11,12 @@ describe_cluster() {
     /<cib / { print "epoch", value("epoch") }
     /<\/?group[ >]/ { group = value("id") }
     /<(primitive|lrm_resource) / { id = value("type") ~ ENVIRON["agents"] ? value("id") : "" }
-    id && /<primitive / { ids[++count] = id; kind[id] = value("type") " " (group ? group : id) }
+    id && /<primitive / { ids[++count] = id; agent[id] = value("type"); group_of[id] = group ? group : id }
     /<\/primitive>/ { id = "" }
-    /<node_state / { node = value("uname"); if (value("crmd") ~ /^(offline|0)$/) { print "offline", node; node = "" } }
+    /<node_state / { node = value("crmd") ~ /^(offline|0)$/ ? "" : value("uname") }
+    /<node_state / { if (node) online++; else print "offline", value("uname") }
     id && / name="ip"/ { vips[id] = vips[id] " " value("value") }
-    node == ENVIRON["self"] && / name="last-failure-/ { failures[value("name")] }
+    node && / name="last-failure-/ { failures[value("name")]++ }
     id && node && /<lrm_rsc_op .*_(last|migrate_to|migrate_from)_0"/ {
       copy = id "@" node
       call = value("call-id") == -1 ? 2 ^ 31 : value("call-id") + 0 # A pending operation is the latest.
@@ -29,8 +30,10 @@ describe_cluster() {
         else running[id_of[copy]] = running[id_of[copy]] (is_moving[copy] ? "?" : copy)
       for (at = 1; at <= count; at++) {
         id = ids[at]
-        if (running[id] == id "@" ENVIRON["self"]) print "own", id, kind[id], (stops[id] ? stops[id] : "none") vips[id]
-        if (!running[id] && ("last-failure-" id "#start_0") in failures) print "banned", id
+        if (running[id] == id "@" ENVIRON["self"])
+          print "own", id, agent[id], group_of[id], (stops[id] ? stops[id] : "none") vips[id]
+        if (running[id]) serves[group_of[id]] = 1
+        if (online && failures["last-failure-" id "#start_0"] == online && !serves[group_of[id]]) print "banned", id
       }
     }'
   # As arguments, the program or the name of the node could satisfy a check with `pgrep -f`.
@@ -78,8 +81,7 @@ watch_cluster() {
       case $kind in
         epoch) epoch=$id ;;
         offline) is_whole=no ;;
-        # Pacemaker would wait for a minute, even if the VIP has failed on all nodes.
-        banned) crm_resource --cleanup --force --resource "$id" --node "$self" </dev/null >/dev/null ;;
+        banned) retry_failed_start "$id" </dev/null ;;
         own)
           own+=($vips)
           if [[ $stops != none && $stops != "${announced[$id]}" ]]; then stopped+=($vips) announced[$id]=$stops; fi

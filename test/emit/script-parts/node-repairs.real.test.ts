@@ -5,17 +5,19 @@ const listCalls = async (code: string, command?: string): Promise<string[]> =>
   (await watchCluster(code, command)).stderr.match(/.+/g) ?? [];
 
 describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
-  const failedStart = `attribute='last-failure-r#start_0' lb1='online stop 0 1'`;
+  const stopped = `lb1='online stop 0 1'`;
   it.concurrent.each([
     [
-      'retries a VIP that could start nowhere',
-      `at[3]="${failedStart}"`,
+      'retries a VIP that could start nowhere, but not at each look',
+      `${stopped} failed='lb1 lb2'`,
       ['--cleanup --force --resource r --node lb1'],
     ],
-    ['does not retry a VIP that runs on the peer', `${failedStart} lb2='online start 0 2'`, []],
-    ['does not retry a VIP that is only stopped', `lb1='online stop 0 1'`, []],
+    ['does not retry a VIP that is on its way to the peer', `${stopped} failed=lb1`, []],
+    ['does not retry a VIP that runs on the peer', `${stopped} failed='lb1 lb2' lb2='online start 0 2'`, []],
+    ['does not retry a VIP that is only stopped', stopped, []],
   ])('%s', async (_, code, calls) => {
-    expect(await listCalls(code)).toEqual(calls);
+    // Without its special meaning, SECONDS stands still.
+    expect(await listCalls(`unset SECONDS; ${code}`)).toEqual(calls);
   });
 
   const deletion = 'ip addr del 10.0.0.50/24 dev eth0';
@@ -51,6 +53,11 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
       'ip addr flush eth0 scope global',
       ['-STOP', '-CONT'],
     ],
+    [
+      'resumes pacemakerd for a shutdown',
+      'ip addr flush eth0 scope global; systemctl() { [[ $* != "is-active --quiet pacemaker" ]]; }',
+      ['-CONT', '-CONT'],
+    ],
     ['lets pacemakerd give up on the active node', ':', ['-CONT']],
     [
       'starts a Pacemaker that has given up when there is room',
@@ -70,7 +77,7 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
     ['waits while the disk is full', 'fallocate -l 7m /run/disk/filler', []],
     ['waits while the disk is read-only', 'mount -o remount,ro /run/disk', []],
   ])('%s', async (_, code, calls) => {
-    expect(await listCalls(`${oldFile}; ${code}`)).toEqual(calls);
+    expect(await listCalls(`unset SECONDS; ${oldFile}; ${code}`)).toEqual(calls);
   });
 
   const [deadPacemaker, takeover] = ['cibadmin() { false; }', 'ip -n client addr add 10.0.0.50/24 dev eth0'];

@@ -95,8 +95,9 @@ describe.skipIf(!requireRoot('network namespaces') || !requireTool('ip'))('kp2pc
       'stop corosync-qdevice\nstart corosync-qdevice\n',
     ],
     ['keeps the vote while Corosync has its address', 'watch eth1; lose 1', ''],
+    ['keeps the vote without a peer', 'watch eth0; lose 0; crm_node() { echo lb1; }', ''],
   ])('during a standby, %s', (_, code, commands) => {
-    const systemd = 'systemctl() { [[ $1 == is-active ]] || echo "$*"; }';
+    const systemd = 'systemctl() { [[ $1 == is-active ]] || echo "$*"; }; crm_node() { echo lb1 lb2; }';
     const twice = '{ begin_standby; end_standby; end_standby; } | grep qdevice';
     expect(runOnNode(`${pacemaker}; ${systemd}; ${code}; ${twice}`)).toBe(commands);
   });
