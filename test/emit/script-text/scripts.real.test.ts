@@ -66,8 +66,12 @@ describe('the generated scripts', () => {
     const files = ['scripts', 'agents/parts'].flatMap((folder) =>
       readdirSync(new URL(folder, templates), { recursive: true }).map((name) => `${folder}/${name}`),
     );
-    const programs = files.filter((name) => name.endsWith('.py'));
-    expect(programs.length).toBeGreaterThan(3);
+    // announce.py continues announcement-frames.py, so pyflakes gets the two as one program.
+    const announcer = ['agents/parts/announcement-frames.py', 'agents/parts/announce.py'];
+    const programs = files.filter((name) => name.endsWith('.py') && !announcer.includes(name));
+    const input = announcer.map((name) => readFileSync(new URL(name, templates), 'utf8')).join('');
+    expect(spawnSync('pyflakes3', { input, encoding: 'utf8' }).stdout).toBe('');
+    expect(programs.length).toBeGreaterThan(2);
     expect(spawnSync('pyflakes3', programs, { cwd: templates, encoding: 'utf8' }).stdout).toBe('');
   });
 });
