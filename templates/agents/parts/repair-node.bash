@@ -27,7 +27,10 @@ make_room_in_shared_memory() {
 recover_from_lack_of_room() {
   pkill -CONT -x pacemakerd
   if [[ $(systemctl show --value --property ExecMainStatus pacemaker) == 100 ]]; then systemctl start pacemaker; fi
-  ! runs_pacemaker || crm_resource --cleanup --node "$self" >/dev/null
+  if ! runs_pacemaker || crm_resource --cleanup --node "$self" >/dev/null; then failed_cleanups=0 && return; fi
+  # pacemakerd may also wait for ever with some daemons missing. systemd restarts it after this signal.
+  if ((++failed_cleanups % 3 == 0)); then pkill -KILL '^pacemaker'; fi
+  return 1
 }
 
 # After one failed write, Pacemaker keeps the CIB only in memory. SIGPIPE turns the writes on again, and a changed

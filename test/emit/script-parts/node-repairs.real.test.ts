@@ -69,6 +69,11 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
     expect(await listCalls(`self=lb1; ${code}`, command)).toEqual([...calls, '--cleanup --node lb1']);
   });
 
+  it('has a Pacemaker restarted that does not answer although there is room again', async () => {
+    const code = `: >"$lacked_room"; crm_resource() { false; }; pkill() { echo "$1" >&2; }`;
+    expect(await listCalls(code)).toEqual(['-CONT', '-CONT', '-CONT', '-KILL']);
+  });
+
   const oldFile = `cib=/run/disk/cib.xml; mkdir /run/disk; mount -t tmpfs -o size=8m none /run/disk
     pkill() { echo "$*" >&2; }; crm_attribute() { echo "$2" >&2; }; echo '<cib admin_epoch="7" epoch="0">' >$cib`;
   it.concurrent.each([
