@@ -1,5 +1,5 @@
 import { type Diagnostic, report, type Span } from '../source/diagnostic.ts';
-import { remedyForEncoding, unreadableCharacter } from '../source/file-tree.ts';
+import { type FileContent, remedyForEncoding, unreadableCharacter } from '../source/file-tree.ts';
 import type { Release } from '../source/release.ts';
 import {
   countCharactersWithinByteLimit,
@@ -9,8 +9,13 @@ import {
 import { readerFindings } from './findings.ts';
 import { getSourceSpan, type TextWithPositions } from './logical-text.ts';
 
-/** Checks a whole file for wrong line ends, a byte order mark, an overlong line and NUL bytes. */
-export function checkWholeFile(name: string, text: string, release: Release): Diagnostic[] {
+type TextContent = Extract<FileContent, { kind: 'text' }>;
+
+/** Checks a whole file for mixed encodings, wrong line ends, a byte order mark, an overlong line and NUL bytes. */
+export function checkWholeFile(name: string, content: TextContent, release: Release): Diagnostic[] {
+  const { text } = content;
+  const lostText = reportLostText(name, content);
+  if (lostText) return [lostText];
   if (!text.includes('\n') && text.indexOf('\r') < text.lastIndexOf('\r'))
     return [
       report(readerFindings.unreadableFile, {
@@ -59,6 +64,23 @@ export function checkWholeFile(name: string, text: string, release: Release): Di
     );
   }
   return diagnostics;
+}
+
+/** Refuses a file of which a whole part would be missing from the plan, such as text appended in another encoding. */
+function reportLostText(name: string, { text, hasDoubtfulEnd }: TextContent): Diagnostic | undefined {
+  // NUL bytes in one place cost one line, and get a warning.
+  const hasScatteredNuls = /\0[^\0]+\0/.test(text);
+  if (!hasScatteredNuls && !hasDoubtfulEnd) return undefined;
+  const offset = hasScatteredNuls ? text.indexOf('\0') : text.lastIndexOf('\n') + 1;
+  const at = convertOffsetToSpan(name, text, offset);
+  return report(readerFindings.foreignValue, {
+    summary: `${name} seems to change its encoding in line ${at.line}`,
+    detail: hasScatteredNuls
+      ? 'From there on, it has NUL bytes in several places, as UTF-16 or a damaged file has.'
+      : 'The file starts as UTF-16. Its last line has no line end, and may be appended text in another encoding.',
+    at,
+    help: 'save all parts of the file as UTF-8',
+  });
 }
 
 /** Returns the line and column of the character at an offset in a file. */

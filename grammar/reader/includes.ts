@@ -86,7 +86,7 @@ export function openMainFile(
     );
   const linkWarnings =
     content.link === undefined ? [] : [reportIncludeOutsideInputFiles(content.link, undefined, name)];
-  const diagnostics = [...linkWarnings, ...checkWholeFile(name, content.text, release)];
+  const diagnostics = [...linkWarnings, ...checkWholeFile(name, content, release)];
   return { value: createLineCursor(name, content, release), diagnostics };
 }
 
@@ -179,7 +179,7 @@ export function openInclude(request: IncludeRequest): OpenedInclude {
       cursors.push(createLineCursor(found, content, release));
       if (content.link !== undefined)
         diagnostics.push(reportIncludeOutsideInputFiles(content.link, at, found));
-      diagnostics.push(...checkWholeFile(found, content.text, release));
+      diagnostics.push(...checkWholeFile(found, content, release));
     } else if (content.kind === 'missing' && onNode?.notCopied.has(found)) {
       isIncomplete = true;
       diagnostics.push(reportIncludeNotCopied(found, at));

@@ -5,7 +5,12 @@ export type Unreadable =
   'missing' | 'directory' | 'forbidden' | 'link-loop' | 'special' | 'executable' | 'binary' | 'too-large';
 
 export type FileContent = (
-  | { readonly kind: 'text'; readonly text: string }
+  | {
+      readonly kind: 'text';
+      readonly text: string;
+      /** True if the last line of UTF-16 has no line end and is not Latin-1. Appended ASCII is decoded to such a line. */
+      readonly hasDoubtfulEnd?: true;
+    }
   | {
       readonly kind: Unreadable;
       /** The octal mode, such as `600`, of a file that kp2pcm has no permission to read. */
@@ -45,6 +50,9 @@ export const remedyForBinaryFile = `unpack it if it is compressed or an archive;
 export function decodeText(bytes: Uint8Array): FileContent {
   const text = legacyHookDecode(bytes);
   if (/^[^\n]*\0/.test(text.trimStart())) return { kind: 'binary' };
+  const encoding = getBOMEncoding(bytes);
   // The library drops a byte order mark. But on a node, that of UTF-8 hides the first keyword or the #! of a script.
-  return { kind: 'text', text: getBOMEncoding(bytes) === 'utf-8' ? `\uFEFF${text}` : text };
+  if (encoding === 'utf-8') return { kind: 'text', text: `\uFEFF${text}` };
+  const hasDoubtfulEnd = encoding && /[\u0100-\uffff]/.test(text.slice(text.lastIndexOf('\n') + 1));
+  return { kind: 'text', text, ...(hasDoubtfulEnd && { hasDoubtfulEnd }) };
 }

@@ -53,6 +53,13 @@ test.each([
 
 const instance = renderVrrpInstance();
 
+const toUtf16 = (text: string): string => Buffer.from(text, 'utf16le').toString('latin1');
+const appended = 'include more.conf\n';
+const mixedEncodings = new RegExp(
+  `KP063.*change its encoding.*lb1\\.conf:${instance.split('\n').length}:`,
+  's',
+);
+
 test.each([
   [
     'a Latin-1 path',
@@ -61,7 +68,10 @@ test.each([
   ],
   ['gzip', gzipSync(instance).toString('latin1'), /KP001\]: lb1\.conf is not text.*unpack it/s],
   ['line ends of old Macs', instance.replaceAll('\n', '\r'), /KP001\]: lb1\.conf .*old Macs.*tr '/s],
-  ['cut-off UTF-16', Buffer.from(`\ufeff${instance}`, 'utf16le').toString('latin1').slice(0, -1), /KP063/],
+  ['cut-off UTF-16', toUtf16(`\ufeff${instance}`).slice(0, -1), /KP063/],
+  ['ASCII after UTF-16', toUtf16(`\ufeff${instance}`) + appended, mixedEncodings],
+  ['ASCII after a last comment in UTF-16', toUtf16(`\ufeff${instance}# end`) + appended, mixedEncodings],
+  ['UTF-16 after ASCII', instance + toUtf16(appended), mixedEncodings],
 ])('a configuration with %s gets an error and no plan', async (_, text, message) => {
   writeBytes({ 'lb1.conf': text });
   const { exitCode, stdout, stderr } = await kp2pcm(['lb1.conf']);
