@@ -104,7 +104,7 @@ export function reportUnreadableBytes(
   return report(readerFindings.foreignValue, {
     summary: `line ${at.line} of ${at.file} is not UTF-8 outside a comment`,
     detail:
-      'The file has another encoding, or is damaged. The plan would have other bytes than Keepalived uses.',
+      'The file has another encoding, or is damaged. Such bytes are allowed only in a # or ! comment, even if the plan does not need the line.',
     at,
     help: `${remedyForEncoding}; if the value names a file, also rename that file on the node`,
   });
