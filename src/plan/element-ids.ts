@@ -77,9 +77,13 @@ export function toNodeAttributeName(prefix: string, name: string): string {
   return `${prefix}_${name.replace(/[^A-Za-z0-9_]+/g, '_')}`;
 }
 
+/** The scripts recognise the rules that move a primary by this end of their IDs, so no other rule may have it. */
+export const movesPrimarySuffix = '-moves-primary';
+
 /**
  * Appends a number to the ID of a location rule if a resource or another rule already has that ID. This can happen if a
- * VRRP instance has a name that looks like a rule ID, such as `VI_1-interface-eth0`.
+ * VRRP instance has a name that looks like a rule ID, such as `VI_1-interface-eth0`. The same goes for an ID that ends
+ * in `movesPrimarySuffix`: the rules that move a primary are added to the plan later.
  * `prefers` and `avoids` constraints keep their IDs, because pcs generates those.
  */
 export function makeRuleIdsUnique(
@@ -87,7 +91,8 @@ export function makeRuleIdsUnique(
   resources: readonly Resource[],
 ): Constraint[] {
   const taken = new Set(resources.map(({ id }) => id.toLowerCase()));
-  const isFree = (id: string) => ![id, `${id}-rule`].some((name) => taken.has(name.toLowerCase()));
+  const isFree = (id: string) =>
+    !id.endsWith(movesPrimarySuffix) && ![id, `${id}-rule`].some((name) => taken.has(name.toLowerCase()));
   return constraints.map((constraint) => {
     if (constraint.kind === 'prefers' || constraint.kind === 'avoids') return constraint;
     let { id } = constraint;

@@ -27,6 +27,13 @@ describe('a weight of an instance that follows a primary', () => {
 });
 
 describe('the rule that moves a primary', () => {
+  it('is the only one with its suffix, even if a check has that name', () => {
+    const { plan } = translateFollowingCluster({ weights: { 'moves-primary': -30 } });
+    expect(plan.constraints.filter(({ id }) => id.endsWith('-moves-primary'))).toMatchObject([
+      { score: -27_000 },
+    ]);
+  });
+
   it('has another condition than the rule of the weight, because pcs refuses a duplicate', () => {
     const { plan } = translateFollowingCluster({ weights: { a: -30 } });
     expect(plan.constraints.filter(({ id }) => id.startsWith('VI_1-check-a'))).toMatchObject([

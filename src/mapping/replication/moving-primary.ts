@@ -14,7 +14,7 @@ import { findDecidingWeights } from '../../keepalived/deciding-weights.ts';
 import type { ElectionGroup, TrackedObject } from '../../keepalived/election.ts';
 import { getResourceLookupTables, listPrimitivesInGroupOrClone } from '../../plan/contents.ts';
 import { parseDurationMs } from '../../plan/detection-time.ts';
-import { deriveLocationConstraintId } from '../../plan/element-ids.ts';
+import { deriveLocationConstraintId, movesPrimarySuffix } from '../../plan/element-ids.ts';
 import { getValueThatMeansCheckFailed } from '../../plan/failed-check-value.ts';
 import { findResourceGroupForElection, listNodeAttributesSetByChecks } from '../../plan/placement-model.ts';
 import type { Constraint, Followed, LocationRule, Origin, PlanBody, Primitive } from '../../plan/plan.ts';
@@ -118,7 +118,7 @@ function buildRules(
       .map(
         (rule): LocationRule => ({
           ...rule,
-          id: `${rule.id}-moves-primary`,
+          id: `${rule.id}${movesPrimarySuffix}`,
           score: -penalty,
           ...buildConditionForFailure(rule),
           origin: describeMove(rule.origin, `${check.name} ${check.reverse ? 'succeeds' : 'fails'}`),
@@ -132,7 +132,7 @@ function buildRules(
         listFailureLimits(service).map(
           ({ name, limit }): LocationRule => ({
             kind: 'rule',
-            id: `${id}-${name}-moves-primary`,
+            id: `${id}-${name}${movesPrimarySuffix}`,
             resource,
             // A service counts for more than all checks together, as it does for any other group.
             score: score === 'INFINITY' ? '-INFINITY' : -penalty * (kept.length + 1),

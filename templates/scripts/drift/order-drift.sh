@@ -11,13 +11,12 @@ report_orders_that_form_cycles() {
     for first in $added; do sequence+=" ${live["parent $first"]:-$first} "; done
     for own in ${planned[constraints]}; do
       read -r first second <<<"${planned["constrained $own"]}"
-      case "$own:$sequence" in
-        *-stops-after-move-of-*:*" $first "*" $second "* | *-after-*:*" $second "*" $first "*)
-          report_failed_check "the order $id forms a cycle with the order $own of the plan, which can block every" \
-            "move of the VIPs. The plan already orders $first and $second. Run: pcs constraint delete $id"
-          break
-          ;;
-      esac
+      if [[ $own:$sequence == *"-stops-after-move-of-$first:"*" $first "*" $second "* ||
+        ${second:+$own}:$sequence == *-after-?(move-of-)"$first:"*" $second "*" $first "* ]]; then
+        report_failed_check "the order $id forms a cycle with the order $own of the plan, which can block every" \
+          "move of the VIPs. The plan already orders $first and $second. Run: pcs constraint delete $id"
+        break
+      fi
     done
   done < <(cibadmin --query --scope constraints | node_read_xml '
     /<rsc_order / { line = value("id") " " value("first") " " value("then") }

@@ -344,4 +344,13 @@ describe.skipIf(!ready).each([false, true])('beside a cloned service, check.sh w
     runPcs(complaints.map((line) => line.replace(/.*Run: /, '')).join('\n'));
     expect(listComplaints(managed)).toEqual([]);
   });
+
+  it('does not take the name of a group for the kind of an order', () => {
+    const rename = (text: string) => text.replaceAll('VI_1', 'web-after-db');
+    const texts = Object.fromEntries(Object.entries(pair).map(([node, text]) => [node, rename(text)]));
+    const { plan } = planNodes(texts, { manageServices: true, plain });
+    loadPlan(plan);
+    runPcs('pcs constraint order interface-eth0-clone then web-after-db kind=Optional id=harmless --force');
+    expect(listComplaints(plan)).toEqual([]);
+  });
 });
