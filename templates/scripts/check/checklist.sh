@@ -48,9 +48,9 @@ check_vips() {
     fault=$(describe_vip_problem "$resource" "${holders[$resource]:-}")
     if [[ -n ${placeholders[$resource]:-} ]]; then
       report_failed_check "${plan["address $resource"]} answers from a placeholder on lo of ${placeholders[$resource]}"
-      if [[ $fault == *' is down' ]]; then continue; fi
+      if [[ -z ${holders[$resource]:-} ]]; then continue; fi
     fi
-    if [[ $fault == *' is down' ]]; then fault=$(describe_missing_vip "$resource"); fi
+    if [[ -z ${holders[$resource]:-} ]]; then fault=$(describe_missing_vip "$resource"); fi
     run_check_and_print_ok_or_failure "${plan["address $resource"]} is on ${holders[$resource]:-another node}$elsewhere" "$fault" test -z "$fault"
   done
   for resource in "${former_vips[@]}"; do

@@ -146,18 +146,18 @@ set_active_node() { active_node[$1]=$2; } # GROUP NODE
 # Finds the active node of each resource group, which is the node that holds all of the group's VIPs. Reports a problem
 # if a VIP has another interface or prefix than planned, because IPaddr2 would add that VIP a second time.
 find_active_nodes() {
-  local resource group node fault
+  local resource group holding node fault
   active_node=()
   for resource in "${resources[@]}"; do
     group=${plan["group $resource"]}
-    node=${holders[$resource]:-${placeholders[$resource]:-}}
-    fault=$(describe_vip_problem "$resource" "$node")
-    node=${node%% *}
+    holding=${holders[$resource]:-${placeholders[$resource]:-}}
+    fault=$(describe_vip_problem "$resource" "$holding")
+    node=${holding%% *}
     if [[ -z $node && -e $WORK_DIR/cutover-begun ]]; then
       # The user may run migrate.sh again after a reboot has interrupted the cutover. A VIP can then be down on all
       # nodes. Do not report that as a problem, and let Pacemaker start the VIP on its preferred node.
       node=$(find_preferred_node "$group")
-    elif [[ -n ${leaving[$resource]:-} && $fault == *', the plan says '* ]]; then
+    elif [[ -n ${leaving[$resource]:-} && -n $fault && $holding == +([! ]) ]]; then
       check_virtual_interface "$resource" "$node" "$fault"
     elif has_keepalived_split_brain "$resource"; then
       problem "$group: $fault. $(print_split_brain_advice "$resource")"

@@ -56,6 +56,7 @@ node_keep_systemd_from_managing() { # UNIT CLONE WORK-DIRECTORY
     node_install_file "/run/systemd/system/$1.d/zzzz-kp2pcm.conf" 644 "$text"
   fi
   # Every rollback.sh removes this state file, so the unit also works again after one that does not know the drop-in.
+  # The first sentence is a frozen marker, by which later scripts find the unit.
   printf -v text '%s\n' "# Pacemaker runs this server as $2. Use pcs to start, stop or restart it." '[Unit]' \
     "AssertPathExists=!$3/cutover-begun"
   node_install_file "/etc/systemd/system/$1.d/kp2pcm-server.conf" 644 "$text"

@@ -128,6 +128,7 @@ node_print_watchdog_module() { # DEVICE
 }
 
 # The drop-ins take effect without a restart, so an update of the cluster installs them too.
+# "# Set up for" is a frozen marker, which later scripts read.
 install_drop_ins_for_sbd() {
   local node module
   for node in "${nodes[@]}"; do
