@@ -32,11 +32,9 @@ function renderForReviewedScripts(reviewedScripts: readonly string[]): string {
   );
 }
 
-/** True if kp2pcm wrote this .gitattributes and nobody has changed it. */
+/** True if this is one of the texts that kp2pcm writes, so that nobody has changed the file. */
 export function isUnmodifiedGitAttributes(text: string): boolean {
-  // Releases 0.3.0 to 0.5.0 left migrate.sh expanded. Release 0.6.0 wrote the texts without the runbook.
-  return [
-    ...[true, false].flatMap((isPlain) => [renderGitAttributes(isPlain), renderGitAttributes(isPlain, true)]),
-    renderForReviewedScripts(['migrate.sh']),
-  ].includes(text);
+  return [true, false]
+    .flatMap((isPlain) => [renderGitAttributes(isPlain), renderGitAttributes(isPlain, true)])
+    .includes(text);
 }

@@ -17,6 +17,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { mayHaveBeenEditedByHand } from '../../earlier-releases/directories-without-checksums.ts';
+import { earlierGitAttributes } from '../../earlier-releases/stored-git-attributes.ts';
 import { gitAttributesName, isUnmodifiedGitAttributes } from '../../emit/git-attributes.ts';
 import { type Artefact, type ArtefactName, generatedFileNames } from '../../emit/output-files.ts';
 import { planPageName } from '../../emit/scripts/plan-page.ts';
@@ -145,7 +146,7 @@ function isSafeToWriteGitAttributes(directory: string): boolean {
   const entry = lstatIfExists(path);
   return (
     entry === undefined ||
-    (entry.isFile() && isUnmodifiedGitAttributes(tryReadOrUndefined(() => readTextFile(path)) ?? ''))
+    (entry.isFile() && isOwnGitAttributes(tryReadOrUndefined(() => readTextFile(path)) ?? ''))
   );
 }
 
@@ -335,3 +336,7 @@ export function describeChangedLines(edited: string, original: string): string {
 }
 
 const maxListedLines = 10;
+
+function isOwnGitAttributes(text: string): boolean {
+  return isUnmodifiedGitAttributes(text) || text === earlierGitAttributes;
+}
