@@ -11,13 +11,16 @@ refuse_unsupported_cluster() {
     "of kp2pcm 1.0.0 first, or roll it back and migrate again. To roll back, run on ${place:-${newest[node]}}: $command"
 }
 
-# Prints the stored rollback.sh or `none`. Prints nothing if the cluster is supported, or has been rolled back.
+# Prints the stored rollback.sh with its option, or `none`. Prints nothing if the cluster is supported, or has been rolled back.
 node_find_rollback_of_unsupported_cluster() { # STATE-DIRECTORY
-  local scripts=$1/scripts
+  local scripts=$1/scripts script
   # An update stores its scripts before it changes the cluster. Until it has finished, the earlier ones count.
   if [[ -e $1/planned.xml && -e $1/undo-untold ]]; then scripts+=-before; fi
   # Of the supported scripts, only the plain ones write no serial number.
   if [[ ! -e $1/pushed ]] || grep -qs '^# Written by kp2pcm [1-9]' "$1/rollback.sh"; then return 0; fi
   if [[ -e $1/serial ]] && ! grep -qs '^# kp2pcm 0\.[^:]*:$' "$scripts/migrate.sh"; then return 0; fi
-  find "$1" -path "$1/rollback.sh" -o -path "$1/scripts/rollback.sh" | grep -m 1 . || echo none
+  script=$(find "$1" -path "$1/rollback.sh" -o -path "$1/scripts/rollback.sh" | sed -n 1p)
+  # A cluster that is only stopped keeps its old resources.
+  if [[ -e $1/made-cluster ]] && grep -qse --destroy-cluster "$script"; then script+=' --destroy-cluster'; fi
+  echo "${script:-none}"
 }

@@ -62,7 +62,7 @@ describe.skipIf(!canRunClusterTests())('a cluster', () => {
       const before = await readConfigurationAndFiles();
       const refusal = await run('out', 'migrate.sh', 1);
       expect(refusal).toMatch(/kp2pcm 1\.0\.0 first, or roll it back and migrate again/);
-      const [command = ''] = /KP_WORK_DIR=\S+ bash \S+\/rollback\.sh/.exec(refusal) ?? [];
+      const [command = ''] = /KP_WORK_DIR=\S+ bash \S+\/rollback\.sh.*/.exec(refusal) ?? [];
       expect(await run('out', 'rollback.sh', 1)).toContain(command);
       expect(await readConfigurationAndFiles()).toEqual(before);
       await cluster.run('lb1', `${command} --yes 2>&1`);
