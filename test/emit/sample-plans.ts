@@ -33,9 +33,9 @@ const buildSampleOutcome = (kind: Fate['fate'], path: string, reason: string, li
 });
 
 const trackFile: PlanFile = {
-  path: getAgentInstallPath('track'),
+  path: getAgentInstallPath('track-script'),
   mode: '755',
-  content: agentText.track,
+  content: agentText['track-script'],
   why: 'the OCF agent that runs the track scripts',
 };
 
@@ -209,7 +209,7 @@ function buildHealthCheck(
       {
         kind: 'primitive' as const,
         id,
-        agent: 'ocf:kp2pcm:track',
+        agent: 'ocf:kp2pcm:track-script',
         attributes: {
           command: joinAsShellWords(command),
           name: attribute,

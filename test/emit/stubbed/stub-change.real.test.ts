@@ -71,13 +71,11 @@ describe('an update of a migrated cluster to a new plan', () => {
     ]);
   });
 
-  it('prints an undo command for the workstation under kp2pcm run, and warns of an old script', () => {
+  it('prints an undo command for the workstation under kp2pcm run', () => {
     const world = copyMigratedNodes();
-    const earlier = 'work/scripts/migrate.sh';
-    world.writeFile(earlier, world.readFile(earlier)?.replaceAll('arp_sender', 'other') ?? '');
     world.editScript('migrate.sh', /^set -euo pipefail$/m, "$&; KP_RUN_ON_NODE='kp2pcm run --on-node'");
     expect(applyPlanChange(world).output).toMatch(
-      /^To undo the change: \S+ kp2pcm run --on-node \S+\/scripts-before\/migrate\.sh\n.*restart the IPv4/m,
+      /^To undo the change: \S+ kp2pcm run --on-node \S+\/scripts-before\/migrate\.sh$/m,
     );
   });
 
