@@ -68,15 +68,15 @@ export function checkWholeFile(name: string, content: TextContent, release: Rele
 
 /** Refuses a file of which a whole part would be missing from the plan, such as text appended in another encoding. */
 function reportLostText(name: string, { text, hasDoubtfulEnd }: TextContent): Diagnostic | undefined {
-  // NUL bytes in one place cost one line, and get a warning.
-  const hasScatteredNuls = /\0[^\0]+\0/.test(text);
+  // A single run of NUL bytes costs one line, and gets a warning. In UTF-16, every other byte of a word is a NUL.
+  const hasScatteredNuls = /(?:\0[^\0]){3}/.test(text);
   if (!hasScatteredNuls && !hasDoubtfulEnd) return undefined;
   const offset = hasScatteredNuls ? text.indexOf('\0') : text.lastIndexOf('\n') + 1;
   const at = convertOffsetToSpan(name, text, offset);
   return report(readerFindings.foreignValue, {
     summary: `${name} seems to change its encoding in line ${at.line}`,
     detail: hasScatteredNuls
-      ? 'From there on, it has NUL bytes in several places, as UTF-16 or a damaged file has.'
+      ? 'From there on, every other byte is a NUL, as in UTF-16.'
       : 'The file starts as UTF-16. Its last line has no line end, and may be appended text in another encoding.',
     at,
     help: 'save all parts of the file as UTF-8',
