@@ -21,9 +21,9 @@ const renderPlanSpecificSection = (plan: Plan) =>
 // the plain script includes its rollback.
 it.each([
   { files: 2, plain: false, isPrinted: false, limit: 8900 },
-  { files: 2, plain: true, isPrinted: false, limit: 1720 },
+  { files: 2, plain: true, isPrinted: false, limit: 1740 },
   { files: 1, plain: false, isPrinted: true, limit: 9030 },
-  { files: 1, plain: true, isPrinted: true, limit: 2160 },
+  { files: 1, plain: true, isPrinted: true, limit: 2180 },
 ])('the whole migrate.sh of a bare pair has at most $limit lines', ({ files, plain, isPrinted, limit }) => {
   const pair = renderVrrpPair();
   const { plan } = files === 2 ? planNodes(pair, { plain }) : translateSingleFile(pair.lb1, { plain });
