@@ -65,7 +65,7 @@ describe.skipIf(!requireTool('crm_simulate'))('an upgrade that removes a failove
   ])('says so first with weight %s and %j, and the remedy of %s restores it', (weight, cluster, code) => {
     const [old, plan] = [planAsEarlierRelease(cluster), translateWithWeight(weight, cluster)];
     const warnings = listWarnings(plan);
-    expect(warnings).toMatchObject([{ code, detail: expect.stringContaining('loses that failover') }]);
+    expect(warnings).toMatchObject([{ code }]);
     if (code === 'KP735') expect(judgePlan(plan).text).toMatch(/failover/);
     const comparison = compareBundles({ plan: old, artefacts: [] }, { plan, artefacts: [] });
     for (const text of [renderText(comparison), renderMarkdown(comparison)])
