@@ -2,7 +2,7 @@
 # shellcheck disable=SC2046 # one word for each VIP
 locate_all_vips() { locate_vips $(read_resource_parameters "$vip_agents" ip) | grep -v -e %lo$ -e ^fe80:; }
 
-# Each command of Pacemaker needs room in /dev/shm, so that no check can report without it. The limit of 128 MB keeps a
+# Each command of Pacemaker needs room in /dev/shm. While it is full, no check can report. The limit of 128 MB keeps a
 # runaway writer from getting more of the memory.
 make_room_in_shared_memory() {
   local blocks free block_size
