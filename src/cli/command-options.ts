@@ -121,8 +121,6 @@ const cluster: OptionDefinitions = {
     'which resource agents to use: standard for those of the distribution, or fast for those of kp2pcm (default: standard)',
     agentProfiles,
   ],
-  '--plain': 'write short, linear scripts for a first migration',
-  '--no-plain': 'write the full scripts, even if the output directory has plain ones',
   '--cluster-name <name>': [
     'the name of the cluster (default: the node names, such as lb1-lb2)',
     parseClusterName,

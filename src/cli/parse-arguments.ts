@@ -95,7 +95,11 @@ export function parseArguments(
   program.helpOption('-h, --help', 'print this help');
   let problem: string | undefined;
   try {
-    program.parse([...argv], { from: 'user' });
+    // Up to 1.0.0, --no-plain selected the scripts that are now the only ones.
+    program.parse(
+      argv.filter((word) => word !== '--no-plain'),
+      { from: 'user' },
+    );
     problem = invocation && findOptionConflict(invocation);
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
@@ -105,6 +109,10 @@ export function parseArguments(
   const optionsPerCommand: Options[] = [program, ...program.commands].map((command) => command.opts());
   const { diagnostics = 'human', color = 'auto' }: Options = Object.assign({}, ...optionsPerCommand);
   const presentation = { diagnostics, color };
+  if (problem === "unknown option '--plain'") {
+    const help = 'leave it out, and review the first page of migrate.sh; see docs/guide/upgrading.md';
+    return { kind: 'wrong', problem: "the option '--plain' has been removed", help, presentation };
+  }
   if (problem !== undefined) {
     // Commander appends "(Did you mean …?)" to its error. Move that suggestion to the `help` field of our message.
     const [summary = '', suggestion] = problem.split(/\n\(Did you mean |\?\)$/);
@@ -165,8 +173,6 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
     return "'-o' writes all files and '--emit' prints one: use only one of them";
   if (pcs !== undefined && emit !== targets.pcs && targetNames.some((target) => target === emit))
     return `'--pcs' sets the syntax of pcs commands, but ${emit} contains no pcs commands`;
-  if (options.plain && options.agents === 'fast')
-    return "'--plain' uses the standard profile, and cannot be used with '--agents fast'";
   if (texts && command !== 'diff' && !check) return "'--texts' can be used only with 'diff' or '--check'";
   // --check needs no file arguments, because the output directory records the files from which it was generated.
   if (words.length === 0 && !check && command !== 'page')
@@ -180,7 +186,7 @@ function findOptionConflict({ command, words, options }: Invocation): string | u
 
 /**
  * Returns an error text if `collect`, `run`, `regenerate`, `survey` or `diff --recursive` is given an option that it does not support.
- * The Commander library does not catch such an option if it comes before the subcommand, as in `kp2pcm --plain survey`.
+ * The Commander library does not catch such an option if it comes before the subcommand, as in `kp2pcm --strict survey`.
  */
 function findUnsupportedOption(command: CommandName, options: Options): string | undefined {
   const commandOptions = listCommandOptions(command).filter(({ heading }) => heading === 'Options:');

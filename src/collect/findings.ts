@@ -32,6 +32,6 @@ export const collectFindings = defineMessageTypes({
     That is a script in another language, a line that passes a value to a program that may log in somewhere,
     or a comment or word that looks like a password. With --check, only such a word is named.`,
   connectionLost: `KP649 error: kp2pcm run has lost a connection
-    The script was not killed, and the VIPs stay up. A full script stops at its next command on another node, and a
-    plain script waits there. Run the same command again soon, because failover may not be possible until it has ended.`,
+    The script was not killed, and the VIPs stay up. It stops at its next command on another node, but a script of
+    the former --plain waits there. Run the same command again soon, because failover may not be possible until it has ended.`,
 });

@@ -38,9 +38,7 @@ export function listStepsAfterMerge(
     JSON.stringify(before.plan.assumedSettings) !== JSON.stringify(after.plan.assumedSettings);
   const isUpgrade = !isSameKp2pcmBuild(before.build, after.build) && code.length > 0;
   if (!changesCluster && !changesSettings && !isUpgrade && changedScripts.length === 0) return [];
-  const run = after.plan.plain
-    ? 'write the directory again with --no-plain, and run the new migrate.sh'
-    : 'run the new migrate.sh, for example with kp2pcm run migrate.sh';
+  const run = 'run the new migrate.sh, for example with kp2pcm run migrate.sh';
   return [
     ...(isUpgrade ? ['Read docs/guide/upgrading.md of kp2pcm.'] : []),
     ...(changedScripts.length > 0 ? ['Copy the scripts named above to the nodes.'] : []),
@@ -67,7 +65,7 @@ function warnOfUndo(before: PlannedFiles, after: PlannedFiles): string {
 function describeArchivedRollback(before: PlannedFiles, after: PlannedFiles, isUpgrade: boolean): string {
   const [oldId, id] = [before.plan.planId, after.plan.planId];
   if (before.plan.plain)
-    return 'Once the full migrate.sh has run, the plain rollback.sh refuses to work. Archive the new rollback.sh then.';
+    return 'Once the new migrate.sh has run, the plain rollback.sh refuses to work. Archive the new rollback.sh then.';
   if (oldId !== id)
     return isUpgrade
       ? 'Archive the new rollback.sh. The plan ID changes, so the earlier one no longer works then.'

@@ -1,11 +1,22 @@
-/** The .gitattributes of 0.3.0 to 0.5.0, which left migrate.sh expanded. kp2pcm replaces a file with this text. */
-export const earlierGitAttributes = `# Written by kp2pcm. If you change this file, kp2pcm leaves it alone.
+const head = `# Written by kp2pcm. If you change this file, kp2pcm leaves it alone.
 # GitHub and GitLab collapse the generated files in a diff. The scripts do not run with the line ends of Windows.
-/MIGRATION.md text eol=lf
-/migrate.sh text eol=lf
-/backup.sh text eol=lf linguist-generated gitlab-generated
-/rollback.sh text eol=lf linguist-generated gitlab-generated
-/check.sh text eol=lf linguist-generated gitlab-generated
-/plan.json text eol=lf linguist-generated gitlab-generated
-/kp2pcm.sha256 text eol=lf linguist-generated gitlab-generated
 `;
+
+const expand = (...names: readonly string[]): string =>
+  names.map((name) => `/${name} text eol=lf\n`).join('');
+const collapse = (...names: readonly string[]): string =>
+  expand(...names).replaceAll('\n', ' linguist-generated gitlab-generated\n');
+
+const firstLines = head + expand('MIGRATION.md', 'migrate.sh');
+const otherScripts = ['backup.sh', 'rollback.sh', 'check.sh'];
+const records = collapse('plan.json', 'kp2pcm.sha256');
+const withPlainScripts = firstLines + expand(...otherScripts) + records;
+
+/** The texts of .gitattributes that earlier releases wrote. kp2pcm replaces a file with one of these texts. */
+export const earlierGitAttributes: readonly string[] = [
+  // 0.3.0 to 0.5.0
+  firstLines + collapse(...otherScripts) + records,
+  // With --plain, up to 1.0.0
+  withPlainScripts,
+  withPlainScripts + collapse('RUNBOOK.md'),
+];

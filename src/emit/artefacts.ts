@@ -1,7 +1,6 @@
 import type { Plan } from '../plan/plan.ts';
 import type { PcsDialect } from '../plan/translate-options.ts';
 import { type Artefact, type ArtefactName, scriptNames } from './output-files.ts';
-import { renderPlainScripts } from './plain/scripts.ts';
 import { renderPlanJson, renderReportAndRunbook } from './report/report.ts';
 import { planPageName, renderPlanPage } from './scripts/plan-page.ts';
 import { renderMigrationScripts } from './scripts/scripts.ts';
@@ -14,13 +13,12 @@ import { renderMigrationScripts } from './scripts/scripts.ts';
 export function emitArtefacts(plan: Plan, names?: readonly ArtefactName[], pcs?: PcsDialect): Artefact[] {
   const wanted = (name: ArtefactName) => names === undefined || names.includes(name);
   const scripts = scriptNames.filter(wanted);
-  const emit = plan.plain ? renderPlainScripts : renderMigrationScripts;
   const documents = wanted('MIGRATION.md') || wanted('RUNBOOK.md') ? renderReportAndRunbook(plan) : undefined;
   return [
-    ...(scripts.length > 0 ? emit(plan, scripts, pcs) : []),
+    ...(scripts.length > 0 ? renderMigrationScripts(plan, scripts, pcs) : []),
     ...(documents && wanted('MIGRATION.md') ? [documents.report] : []),
     ...(wanted('plan.json') ? [renderPlanJson(plan)] : []),
     ...(documents && wanted('RUNBOOK.md') ? [documents.runbook] : []),
-    ...(wanted(planPageName) && !plan.plain ? [renderPlanPage(plan, pcs)] : []),
+    ...(wanted(planPageName) ? [renderPlanPage(plan, pcs)] : []),
   ];
 }

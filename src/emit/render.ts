@@ -6,10 +6,6 @@ import installFiles from '../../templates/install-files.sh.hbs';
 import report from '../../templates/MIGRATION.md.hbs';
 import manualPages from '../../templates/manual-pages.md.hbs';
 import migrate from '../../templates/migrate.sh.hbs';
-import plainBackup from '../../templates/plain/backup.sh.hbs';
-import plainCheck from '../../templates/plain/check.sh.hbs';
-import plainMigrate from '../../templates/plain/migrate.sh.hbs';
-import plainRollback from '../../templates/plain/rollback.sh.hbs';
 import runbook from '../../templates/RUNBOOK.md.hbs';
 import rollback from '../../templates/rollback.sh.hbs';
 import { type CommandWord, quoteWord } from './commands/words.ts';
@@ -25,7 +21,6 @@ export type TemplateName =
   | 'backup.sh'
   | 'rollback.sh'
   | 'check.sh'
-  | `plain/${'migrate' | 'backup' | 'rollback' | 'check'}.sh`
   | 'configure.sh'
   | 'install-files.sh'
   | 'MIGRATION.md'
@@ -37,10 +32,6 @@ const templates: Readonly<Record<TemplateName, CompiledTemplate>> = {
   'backup.sh': backup,
   'rollback.sh': rollback,
   'check.sh': check,
-  'plain/migrate.sh': plainMigrate,
-  'plain/backup.sh': plainBackup,
-  'plain/rollback.sh': plainRollback,
-  'plain/check.sh': plainCheck,
   'configure.sh': configure,
   'install-files.sh': installFiles,
   'MIGRATION.md': report,

@@ -107,7 +107,7 @@ export function buildPlan(
   );
   const replaceable = manageServices ? [] : findChecksReplaceableByAgents(allChecks, surroundings);
   const offers = replaceable.filter(({ agent }) => !isUnitOfFollowedServer(agent, groups));
-  const standbys = chooseStandbys({ cluster, groups, services, options });
+  const standbys = chooseStandbys({ cluster, groups, services });
   const context: RuleContext = {
     ...{ cluster, options, groups, groupsWithOnlyDuplicateVips, services, standbys, ids },
     checks: letChecksRunCopies(checks, standbys),

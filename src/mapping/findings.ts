@@ -266,13 +266,6 @@ export const pacemakerFindings = defineMessageTypes({
     XML cannot hold control characters. crmsh also cannot hold a tab, or a backslash at the end of a value or
     before a double quote. In a value with non-ASCII letters, crmsh cannot hold a backslash, a double quote, &,
     < or >. kp2pcm writes no output rather than a wrong value.`,
-  notPlain: `KP520 error: --plain cannot migrate this
-    The plain scripts leave out everything that needs a special handover: virtual MAC addresses, load balancers,
-    NFS servers, checks that test whether Keepalived runs, notify FIFOs, other process names, vrrp_startup_delay,
-    tracked files that are overwritten at the start, instances without a VIP, VIPs on lo or on several interfaces,
-    static addresses, routes and rules, VIPs that follow a resource of an existing cluster, and agents that contain Python.
-    The full scripts migrate all of these. Translate without --plain.
-    An output directory remembers --plain, and --no-plain replaces its scripts with the full scripts.`,
   dataWithoutFencing: `KP360 error: a service holds data, but the cluster has no fencing
     A service uses a disk, a file system or a database, and no fencing is configured.
     If a node stops responding, Pacemaker considers it failed and mounts the disk on another node.

@@ -26,7 +26,7 @@ export function downloadArchive(plan: Plan, commandArguments: readonly string[],
   };
   const attributes = {
     name: gitAttributesName,
-    text: renderGitAttributes(plan.plain ?? false),
+    text: renderGitAttributes(),
     executable: false,
   };
   const entries = [...artefacts, checksums, attributes].map(({ name, text, executable }) => [

@@ -202,7 +202,6 @@ function listOptionsOfPlan(plan: Plan, { options }: TranslateInput): string[] {
   return [
     ...Object.entries(values).flatMap(([flag, value]) => (value === undefined ? [] : `--${flag}=${value}`)),
     ...(options.ignoresCompanion ? ['--no-companion'] : []),
-    ...(plan.plain ? ['--plain'] : []),
     ...(options.manageServices ? ['--manage-services'] : []),
   ];
 }

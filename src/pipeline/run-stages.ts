@@ -7,7 +7,6 @@ import type { AcceptedMessage } from '../companion/companion.ts';
 import { finalizeMigrationPlan } from '../emit/commands/finalize-plan.ts';
 import { buildConfigDocument, type ConfigDocument } from '../emit/config-document.ts';
 import { draftCompanion } from '../emit/drafts/companion.ts';
-import { reportFeaturesUnsupportedInPlainMode } from '../emit/plain/refusals.ts';
 import { assumeToolsArePrepared } from '../emit/report/gain-and-cost/advice-text.ts';
 import {
   warnOfRisks,
@@ -117,14 +116,7 @@ function translateConfigurations(
       buildVrrpElectionModels(cluster.value),
       body.keepalivedStops,
     );
-    const isPlain = options.plain ?? options.earlierPlan?.plain;
-    const plan = finalizeMigrationPlan(
-      isPlain ? { ...body, plain: true } : body,
-      options.pcs,
-      options.earlierPlan,
-    );
-    const refusals = isPlain ? reportFeaturesUnsupportedInPlainMode(plan, planMessages) : [];
-    if (refusals.length > 0) return { diagnostics: sortAndDeduplicateDiagnostics(refusals), sources };
+    const plan = finalizeMigrationPlan(body, options.pcs, options.earlierPlan);
     const translation = { plan, diagnostics: planMessages };
     const toPacemakerElection = (group: ElectionGroup) =>
       adjustVrrpSimulationToMatchPacemaker(group, translation);

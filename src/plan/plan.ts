@@ -607,7 +607,7 @@ export interface Plan extends SecretsOfCommands {
   readonly release?: Release;
   /** The value of `--agents` that the plan was generated with. */
   readonly agents: AgentProfile;
-  /** True if the plan was generated with `--plain`, which writes short, linear scripts instead of the full ones. */
+  /** True in a stored plan that kp2pcm 1.0.0 or earlier wrote with `--plain`. A new plan never has this field. */
   readonly plain?: true;
   readonly nodes: readonly PlanNode[];
   readonly cluster: ClusterSettings;

@@ -51,12 +51,6 @@ export interface TranslateOptions extends ReadOptions {
    */
   readonly agents?: AgentProfile;
   /**
-   * If true, kp2pcm generates short migration scripts that are simple lists of commands (option --plain). These scripts
-   * support only a first migration with the standard resource agents.
-   * The default is the setting of `earlierPlan`, or false if there is no earlier plan.
-   */
-  readonly plain?: boolean;
-  /**
    * The plan from a previous run of kp2pcm, which supplies defaults for the new plan. For example, the cluster keeps
    * its name unless the user gives a new name.
    */

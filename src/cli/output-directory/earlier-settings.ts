@@ -8,16 +8,15 @@ import type { Options } from '../command-options.ts';
 import { statIfExists } from '../input/disk-file-tree.ts';
 import type { Session } from '../session.ts';
 
-/** The translation takes three options from the earlier plan. Returns that plan, and the defaults of those that are unset. */
+/** The translation takes two options from the earlier plan. Returns that plan, and the defaults of those that are unset. */
 export function applyUnsetToEarlierPlan(
   plan: Plan,
   { unset = [], agents }: Options,
-): Pick<TranslateOptions, 'earlierPlan' | 'agents' | 'plain'> {
+): Pick<TranslateOptions, 'earlierPlan' | 'agents'> {
   const becomesStandard = agents === 'standard' || unset.includes('agents');
   return {
     earlierPlan: unset.includes('clusterName') ? { ...plan, cluster: { ...plan.cluster, name: '' } } : plan,
     ...(becomesStandard && { agents: 'standard' }),
-    ...(unset.includes('plain') && { plain: false }),
   };
 }
 

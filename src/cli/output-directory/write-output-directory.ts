@@ -338,5 +338,5 @@ export function describeChangedLines(edited: string, original: string): string {
 const maxListedLines = 10;
 
 function isOwnGitAttributes(text: string): boolean {
-  return isUnmodifiedGitAttributes(text) || text === earlierGitAttributes;
+  return isUnmodifiedGitAttributes(text) || earlierGitAttributes.includes(text);
 }

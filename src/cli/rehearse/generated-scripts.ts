@@ -1,4 +1,3 @@
-import { getStateDirectoryPath } from '../../emit/plain/scripts.ts';
 import { listCodesThatStopMigration } from '../../emit/report/gain-and-cost/verdict.ts';
 import { checksumsName } from '../../emit/scripts/scripts.ts';
 import { formatRequiredOption } from '../../plan/contents.ts';
@@ -38,30 +37,9 @@ export async function copyScriptsToNode(
   ]);
 }
 
-/**
- * Returns the shell commands that run the migrate.sh of `--plain`, which has no options. They type the password for
- * each `pcs host auth`, and "yes" for each question. An answer that came early would be read by another command.
- */
-export function writeAnsweredPlainMigration(command: string): string {
-  return `: >/root/output; rm -f /root/ended
-    type_answers() {
-      local typed=0
-      until [[ -e /root/ended ]]; do
-        while read -r prompt; do
-          if [[ $prompt == Password* ]]; then echo password; else echo yes; fi
-          typed=$((typed + 1))
-        done < <(grep -oE 'Password:|Type yes' /root/output | tail -n "+$((typed + 1))")
-        sleep 0.3
-      done
-    }
-    ${command} < <(type_answers 2>/dev/null) 2>&1 | tee /root/output
-    status=\${PIPESTATUS[0]}; touch /root/ended; exit "$status"`;
-}
-
 export type ScriptName = 'migrate.sh' | 'check.sh' | 'rollback.sh';
 
 export function writeScriptCommand(name: ScriptName, plan: Plan): string {
-  const run = `timeout ${timeoutS} bash`;
   const devicePassword = plan.cluster.quorumDevice ? ' --device-password-file /root/password' : '';
   const newMac = formatRequiredOption(plan);
   // The nodes have stand-ins for the user's scripts.
@@ -77,11 +55,7 @@ export function writeScriptCommand(name: ScriptName, plan: Plan): string {
     // The rehearsal should show what Keepalived does with the files, even if it has a split brain.
     'rollback.sh': '--yes --accept-losses',
   };
-  if (!plan.plain) return `${run} ${name} ${options[name]} 2>&1`;
-  // The plain script has no option that accepts a risk.
-  const acceptRisks = `sed -i 's/^open_risks=.*/open_risks=/' migrate.sh`;
-  if (name === 'migrate.sh') return `${acceptRisks}\n${writeAnsweredPlainMigration(`${run} migrate.sh`)}`;
-  return `echo yes | ${run} ${quoteText(`${getStateDirectoryPath(plan)}/${name}`)} 2>&1`;
+  return `timeout ${timeoutS} bash ${name} ${options[name]} 2>&1`;
 }
 
 /** Runs a generated script on the first node. `onOutput` gets its output as it arrives. */

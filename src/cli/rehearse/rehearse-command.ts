@@ -102,6 +102,11 @@ async function loadLayoutAndScripts(session: Session): Promise<Subject | Command
       ? readOutputDirectoryOrReportError(word, session)
       : undefined;
   if (stored && 'exitCode' in stored) return stored;
+  if (stored?.plan?.plain)
+    return refuseRehearsal({
+      summary: `'${word}' has the scripts of the former option --plain, which cannot be rehearsed`,
+      help: 'write the directory again with kp2pcm regenerate',
+    });
   // Several directories can have files with the recorded names. Any that give the stored plan are the right ones.
   const givesStoredPlan = (plan: Plan): boolean => hasSamePlan(stored, plan);
   const restored = stored
@@ -114,16 +119,11 @@ async function loadLayoutAndScripts(session: Session): Promise<Subject | Command
   if ('exitCode' in translated) return translated;
   const editedFiles = (stored?.edited ?? []).map((path) => basename(path));
   const reduced = removeVirtualServers(translated.input);
-  if (reduced && editedFiles.some((name) => name.endsWith('.sh'))) {
-    const details = {
+  if (reduced && editedFiles.some((name) => name.endsWith('.sh')))
+    return refuseRehearsal({
       summary: 'edited scripts cannot be rehearsed if the cluster has a virtual_server',
       help: 'give the configuration files: their scripts are rehearsed without the virtual servers',
-    };
-    return {
-      exitCode: exitCodes.notTranslatable,
-      diagnostics: [report(rehearsalFindings.cannotBeRehearsed, details)],
-    };
-  }
+    });
   const {
     plan,
     elections = [],
@@ -139,6 +139,13 @@ async function loadLayoutAndScripts(session: Session): Promise<Subject | Command
   if (!layout) return { exitCode: exitCodes.notTranslatable, diagnostics };
   const files = stored && !reduced ? stored.artefacts : emitArtefacts(plan, undefined, restored.options.pcs);
   return { layout, files, editedFiles, lacksVirtualServers: reduced !== undefined };
+}
+
+function refuseRehearsal(details: { readonly summary: string; readonly help: string }): CommandResult {
+  return {
+    exitCode: exitCodes.notTranslatable,
+    diagnostics: [report(rehearsalFindings.cannotBeRehearsed, details)],
+  };
 }
 
 /** Returns a function that prints a step with the time since the start. Programs that parse the messages get none. */

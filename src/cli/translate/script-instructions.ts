@@ -61,11 +61,6 @@ export function renderMessagesOfPrintedScript(
 function chooseNextStep(script: string, plan: Plan): string {
   if (listOpenRisks(plan).length > 0 || plan.fates.some(isMissingInclude))
     return `${chooseFirstStep(plan)}. Do not run the script yet.`;
-  if (!plan.plain) {
-    const pageLength = script.split('\n').findIndex((line) => line.startsWith('# Below this line'));
-    return `read the script’s first ${pageLength} lines, and run it as root on a node: bash migrate.sh --install${formatRequiredOption(plan)}`;
-  }
-  const names = plan.nodes.flatMap(({ variable }) => variable ?? []);
-  const hint = names.length > 0 ? ' (with the real names of the nodes)' : '';
-  return `read the script’s numbered steps, and run it as root on a node: ${['bash migrate.sh', ...names].join(' ')}${hint}`;
+  const pageLength = script.split('\n').findIndex((line) => line.startsWith('# Below this line'));
+  return `read the script’s first ${pageLength} lines, and run it as root on a node: bash migrate.sh --install${formatRequiredOption(plan)}`;
 }

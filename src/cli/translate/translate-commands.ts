@@ -208,7 +208,7 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
     writeOutputDirectory(directory, artefacts, {
       overwrite,
       given: getCliArgumentsForRegeneration(session),
-      gitAttributes: renderGitAttributes(plan.plain ?? false, hasOwnRunbook(directory)),
+      gitAttributes: renderGitAttributes(hasOwnRunbook(directory)),
     });
   const result = await (io.withoutInterruption?.(write) ?? write());
   switch (result.kind) {

@@ -11,7 +11,6 @@ import { listRehearsalObstacles } from '../../plan/rehearsal-obstacles.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-text.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
 import { type Artefact, type ArtefactName, runbookMark, runbookName } from '../output-files.ts';
-import { buildReportDataForPlainMode } from '../plain/report-data.ts';
 import { renderTemplate } from '../render.ts';
 import { listAgentsAndChecker, listPackagesOfAgents } from '../scripts/needs.ts';
 import { isAgentFile } from '../scripts/parts.ts';
@@ -220,7 +219,6 @@ export function buildProcedure(plan: Plan, hasStepForData: boolean) {
   const assumedNodes = nodes.flatMap(({ name, variable }) =>
     variable === undefined ? [] : [{ name, variable }],
   );
-  const plain = buildReportDataForPlainMode(plan);
   return {
     ...preparation,
     stepsBefore: steps.map((step) => describeStep(step, plan)),
@@ -233,8 +231,6 @@ export function buildProcedure(plan: Plan, hasStepForData: boolean) {
     runsOn: chooseNodeToRunMigrationOn(plan),
     secretSources: describeSecretSources(plan),
     assumedNodes,
-    plain,
-    scriptDirectory: plain?.state ?? '/var/lib/kp2pcm/cluster/scripts',
   };
 }
 

@@ -62,7 +62,7 @@ function adviseOnDataScripts(target: PlanDataScript['target'], plan: Plan): stri
 
 /** Returns one decision for each kind of data that scripts move: a disk, DRBD or a database. */
 export function listDecisionsAboutData(plan: Plan) {
-  const moves = `That applies to each move of the VIPs, including ${plan.plain ? '' : '`check.sh --drill` and '}\`pcs node standby\`.`;
+  const moves = 'That applies to each move of the VIPs, including `check.sh --drill` and `pcs node standby`.';
   return groupDataScriptsByTarget(plan).map((scripts) => ({
     title: `Data is at stake: ${describeDataScripts(scripts)}`,
     instruction: `${moves} ${adviseOnDataScripts(scripts[0].target, plan)}`,

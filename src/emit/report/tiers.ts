@@ -121,7 +121,6 @@ export const tiers: readonly Tier[] = [
       ['the quorum device', ({ cluster }) => cluster.quorumDevice !== undefined],
       ['fencing devices', ({ cluster }) => cluster.fencing === 'devices'],
       ['disks and nfs-ganesha', (plan) => getResourceLookupTables(plan).services.some(isStorage)],
-      ['`--plain`', ({ plain }) => plain === true],
       ['updates'],
       ['check.sh'],
       ['the rollback'],

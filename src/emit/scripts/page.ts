@@ -84,7 +84,7 @@ function omitRepeatedHeadings(commands: readonly ScriptCommand[]): ScriptCommand
   });
 }
 
-export function formatFileForScript({ nodes }: Plan, { node, ...file }: PlanFile) {
+function formatFileForScript({ nodes }: Plan, { node, ...file }: PlanFile) {
   return {
     ...file,
     /** The only node on which the file is installed, or null if it is installed on all nodes. */

@@ -2,8 +2,8 @@ import { listEditWords } from '../../keepalived/scripts/line-edits.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { wrapText } from '../../text/wrap-text.ts';
-import { copyShellFunctions } from '../plain/copied-functions.ts';
 import { renderTemplate } from '../render.ts';
+import { copyShellFunctions } from './copied-functions.ts';
 
 /** Renders install-files.sh, which installs the agents and other files of a plan on the node where it runs. */
 export function renderInstallFilesScript({ files, nodes, sources, planId, keepalivedStops }: Plan): string {

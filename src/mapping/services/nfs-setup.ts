@@ -84,24 +84,6 @@ function buildFilesForGanesha(service: GaneshaService): PlanFile[] {
   return [ganeshaHostNameScript, ...sharing, createSystemdDropIn('nfs-ganesha.service', lines, why)];
 }
 
-/** Returns the restart that moves the list of the clients to the shared disk. Only the plain scripts need it. */
-export function listManualStepsForGanesha(
-  { name: { value, at } }: Service,
-  ganesha: GaneshaService,
-): ManualStep[] {
-  if (findNfsStateDirectory(ganesha, 'ganesha') === undefined) return [];
-  return [
-    {
-      title: 'Restart the NFS server once',
-      instruction:
-        `At a time of your choice, run \`pcs resource restart ${value}\` once. Only a restart moves the list of the ` +
-        'clients to the shared disk. Without this step, they lose their locks at the first failover.',
-      when: 'after',
-      from: listSourcePositions([at]),
-    },
-  ];
-}
-
 /**
  * Describes how long NFS clients wait after a failover. The times were measured with NFS-Ganesha 4.3 and 6.5 and
  * NFSv4.1 clients.

@@ -1,4 +1,4 @@
-# The scripts of `--plain` keep their state files in a directory that is named after the plan. This part takes them over.
+# The `--plain` scripts of kp2pcm 1.0.0 keep their state files in a directory with the plan ID. This part takes them over.
 
 # Prints the word `plain`, then lines of `MTIME DIRECTORY PLAN-ID`.
 node_describe_plain_state() { # DIRECTORY-OF-A-PLAN

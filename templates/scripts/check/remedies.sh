@@ -1,4 +1,4 @@
-# This part finds faults whose obvious remedy does not work. The check.sh of --plain contains it too.
+# This part finds faults whose obvious remedy does not work.
 
 # A stop of Keepalived is not enough: clients would keep sending to this node, and its notify scripts have run for
 # Keepalived's states. After the restart, the VIPs are announced again, and the scripts get the node's true state.

@@ -1,4 +1,4 @@
-# This part compares the networks of Corosync with those of VRRP. The migrate.sh of --plain has it too.
+# This part compares the networks of Corosync with those of VRRP.
 
 # Prints these lines, which only depend on the subnets, and not on the kinds of the interfaces:
 #   lease NODE ADDRESS INTERFACE   This address of Corosync has a limited lifetime.

@@ -1,4 +1,4 @@
-# This part runs the checks of the part plan-drift in the full check.sh.
+# This part runs the checks of the part plan-drift in check.sh.
 add_hook plan_parsed adopt_changed_addresses
 add_hook more_checks check_changes_by_hand
 

@@ -1,6 +1,4 @@
-# This part notices changes with pcs that weaken the failover, and prints the command that repairs each of them. The
-# check.sh of --plain contains it too, so from other parts it uses only `nodes`, `planned`, quote_words, node_read_xml
-# and the report_ functions.
+# This part notices changes with pcs that weaken the failover, and prints the command that repairs each of them.
 
 # `live` has the configuration of the cluster. The function print_live_configuration defines its keys.
 declare -A live=()

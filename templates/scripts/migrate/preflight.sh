@@ -27,7 +27,7 @@ node_run_preflight_checks() { # VARIABLES
   if ((${#needed_files[@]} > 0)); then node_verify_required_files_are_accessible; fi
 }
 
-# Has the checks of a node that every plan needs. The migrate.sh of --plain runs this function too.
+# Has the checks of a node that every plan needs.
 node_check_host() { # NAME-THAT-COROSYNC-NEEDS...
   local name system
   # shellcheck source=/dev/null

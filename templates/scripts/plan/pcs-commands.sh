@@ -1,5 +1,4 @@
-# This part parses the pcs commands of the plan into the array `planned`. The check.sh of --plain contains it too, so
-# from other parts it uses only quote_words and node_read_xml.
+# This part parses the pcs commands of the plan into the array `planned`.
 declare -A planned=([ids]='' [resources]='' [clones]='' [groups]='' [constraints]='' [properties]='' [other_ids]='')
 
 record_planned_command() { # PROGRAM WORD...

@@ -75,9 +75,8 @@ export function listCodesThatStopMigration(plan: Plan): string[] {
 export function announceStopOfMigration(plan: Plan): string[] {
   const codes = listCodesThatStopMigration(plan);
   if (codes.length === 0) return [];
-  const option = plan.plain ? '' : ' or with its option --accept-risk';
   return [
-    `migrate.sh stops until you resolve ${joinWithAnd(codes)}, or accept the risk in kp2pcm.yaml${option}.`,
+    `migrate.sh stops until you resolve ${joinWithAnd(codes)}, or accept the risk in kp2pcm.yaml or with its option --accept-risk.`,
   ];
 }
 

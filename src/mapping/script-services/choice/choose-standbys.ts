@@ -5,7 +5,6 @@ import { groupByKey } from '../../../collections/group-by-key.ts';
 import type { NodeConfiguration, ScriptTouchingKeepalived } from '../../../keepalived/node-configuration.ts';
 import type { EditedFile } from '../../../keepalived/scripts/line-edits.ts';
 import type { KeepalivedStops } from '../../../plan/standby-scripts.ts';
-import type { TranslateOptions } from '../../../plan/translate-options.ts';
 import type { MovingGroup } from '../../model/moving-group.ts';
 import type { Checks } from '../../model/tracking.ts';
 import type { ServiceDecisions } from './choose-services.ts';
@@ -16,7 +15,6 @@ interface Surroundings {
   readonly cluster: FailoverCluster;
   readonly groups: readonly MovingGroup[];
   readonly services: ServiceDecisions;
-  readonly options: TranslateOptions;
 }
 
 export interface StandbyDecisions {
@@ -50,14 +48,13 @@ export function isStopCoveredByService(check: string, services: ServiceDecisions
 
 function findObstacle(
   { check, notify, reason }: ScriptTouchingKeepalived,
-  { groups, services, options }: Surroundings,
+  { groups, services }: Surroundings,
 ): string | undefined {
   if (groups.some(({ following }) => following)) return 'a standby would stop a copy of the replicated data';
   if (notify && services.replaced.has(notify)) return 'the cluster does not run the script';
   if (check !== undefined && services.all.some(({ found, place }) => !found && place.kind !== 'clone'))
     return 'a service of kp2pcm.yaml runs only on the active node, so the check might take all others out';
-  const isPlain = options.plain ?? options.earlierPlan?.plain;
-  return reason ?? (isPlain ? 'the scripts of --plain cannot do that, unlike the full ones' : undefined);
+  return reason;
 }
 
 export function chooseStandbys(surroundings: Surroundings): StandbyDecisions {

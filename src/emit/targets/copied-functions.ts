@@ -1,5 +1,5 @@
-// Copies parts and single shell functions from the full scripts, so that the plain scripts run the same code.
-import { getScriptPart, type PartName, scriptParts } from '../../../templates/scripts/index.ts';
+// Copies shell functions from the parts of the scripts, so that install-files.sh runs the same code as migrate.sh.
+import { scriptParts } from '../../../templates/scripts/index.ts';
 
 /** Returns the definition of a shell function, with the comment above it. */
 function findShellFunction(name: string): string {
@@ -13,20 +13,11 @@ function findShellFunction(name: string): string {
 /** Returns the definitions of these shell functions, and of the `node_…` functions that they call. */
 export function copyShellFunctions(names: readonly string[]): string {
   const needed = new Set(names);
-  // The loop also visits the names that it adds. A function that is looked up with compgen is optional.
+  // The loop also visits the names that it adds.
   return Array.from(needed.values(), (name) => {
     const text = findShellFunction(name);
-    for (const [called] of text
-      .replace(/^ *#.*/gm, '')
-      .matchAll(/(?<![$\w{]|-A function )node_\w+(?=[ ;)\n])/g))
+    for (const [called] of text.replace(/^ *#.*/gm, '').matchAll(/(?<![$\w{])node_\w+(?=[ ;)\n])/g))
       needed.add(called);
     return text;
   }).join('\n');
-}
-
-/** Returns a part without its calls of add_hook. The plain scripts have no hooks, and call the functions by name. */
-export function copyScriptPart(name: PartName): string {
-  return getScriptPart(name)
-    .replace(/^add_hook .*\n/gm, '')
-    .trimStart();
 }
