@@ -26,7 +26,7 @@ const timed = [
 const sweeps = [
   'test/{laws,tools/fuzz}/*.test.ts',
   'test/{companion/draft,page/file-set,verify/compare,earlier-releases/accepted-warnings}.test.ts',
-  'test/emit/{plain/scripts,script-text/script-wiring,targets/ansible,targets/cib-xml,targets/protection,targets/hostile-values}.test.ts',
+  'test/emit/{script-text/script-wiring,targets/ansible,targets/cib-xml,targets/protection,targets/hostile-values}.test.ts',
   'test/{companion/schema,docs/config-schema,docs/plan-schema,keepalived/checker-file,verify/simulate}.test.ts',
 ];
 const live = 'test/nodes/live/*.test.ts';

@@ -3,8 +3,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** These files are short, but run whole scripts, pcs or a linter many times, try many inputs, or wait for long. */
 const slowFiles: readonly RegExp[] = [
   /\/test\/tools\/(?:faults|fuzz)\//,
-  /\/test\/emit\/(?:plan-chains\/|targets\/replay\.|stubbed\/stub-interrupted\.|plain\/stub-)/,
-  /\/test\/emit\/(?:plain|script-text)\/scripts\.real\./,
+  /\/test\/emit\/(?:plan-chains\/|targets\/replay\.|stubbed\/stub-interrupted\.)/,
+  /\/test\/emit\/script-text\/scripts\.real\./,
   /\/test\/(?:laws|verify)\/(?:corpus|fixtures|random-clusters)\./,
   /\/test\/(?:daemon\/(?:compare|election\/election)|cli\/executable|typed-python)\./,
   /\/test\/(?:nodes\/checker\.real|emit\/replication\/followed|agents\/texts)\./,

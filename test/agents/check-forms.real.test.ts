@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { copyShellFunctions } from '../../src/emit/plain/copied-functions.ts';
+import { copyShellFunctions } from '../../src/emit/targets/copied-functions.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { quoteText } from '../../src/shell/quote-text.ts';

@@ -2,9 +2,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { addParametersForNewerAgents } from '../../src/emit/commands/release-parameters.ts';
-import { replaceVariablesWithDefaults } from '../../src/emit/commands/words.ts';
-import { copyShellFunctions } from '../../src/emit/plain/copied-functions.ts';
-import { listAgentChecks } from '../../src/emit/plain/node-checks.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { unwrapAgent } from '../../src/plan/wrapped-agents.ts';
@@ -50,7 +47,7 @@ export function runDistributionAgent(
   });
 }
 
-/** Calls functions of the full migrate.sh or check.sh with this host as lb1, and returns all output. */
+/** Calls functions of migrate.sh or check.sh with this host as lb1, and returns all output. */
 export function callScriptOnHost(
   host: RoutingHost,
   plan: Plan,
@@ -69,28 +66,8 @@ export function callScriptOnHost(
   return log + output;
 }
 
-/** Runs one check of the plain scripts with only the functions that these scripts contain, and returns its findings. */
-export function runPlainCheck(
-  host: RoutingHost,
-  { call }: ReturnType<typeof listAgentChecks>[number],
-  root = ocfRoot,
-): string {
-  const words = replaceVariablesWithDefaults(call).map((word) => (word === '/usr/lib/ocf' ? root : word));
-  const script = `set -o pipefail\n${copyShellFunctions([call[0]])}"$@"`;
-  const { status, output, log } = host.run(['bash', '-c', script, 'bash', ...words]);
-  if (status !== 0) throw new Error(`${words.join(' ')} ended with ${status}: ${output}${log}`);
-  return output;
-}
-
-/** Runs the checks of the full and of the plain migrate.sh. Throws unless both stop and warn alike. */
+/** Runs the checks of migrate.sh that ask the agents. */
 export function runPreflight(host: RoutingHost, plan: Plan, root = ocfRoot) {
   const output = callScriptOnHost(host, plan, 'check_installed_agents', root);
-  const stops = !output.includes('problems: 0');
-  const plain = listAgentChecks(plan)
-    .map((check) => runPlainCheck(host, check, root))
-    .join('\n');
-  const warns = output.includes('If clients use this VIP as their gateway');
-  if (/^problem /m.test(plain) !== stops || /^warn /m.test(plain) !== warns)
-    throw new Error(`the scripts disagree: ${output} ${plain}`);
-  return { stops, output };
+  return { stops: !output.includes('problems: 0'), output };
 }

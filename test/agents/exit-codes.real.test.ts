@@ -5,7 +5,6 @@
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { listServiceChecks } from '../../src/emit/plain/node-checks.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { Plan, Primitive } from '../../src/plan/plan.ts';
 import { localCausesByAgent, unwrapAgent } from '../../src/plan/wrapped-agents.ts';
@@ -16,13 +15,7 @@ import { planNodes } from '../memory-tree.ts';
 import { requireTool } from '../require-tool.ts';
 import { renderVrrpPair } from '../vrrp-instance.ts';
 import { canUseNetworkNamespaces, createTestHost, destroyTestHosts } from './address-hosts.ts';
-import {
-  callScriptOnHost,
-  findResource,
-  ocfRoot,
-  runDistributionAgent,
-  runPlainCheck,
-} from './distribution-agents.ts';
+import { callScriptOnHost, findResource, ocfRoot, runDistributionAgent } from './distribution-agents.ts';
 import type { RoutingHost } from './routing-host.ts';
 
 afterEach(destroyTestHosts);
@@ -150,15 +143,12 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a start
       (agent) => runDistributionAgent(host, { ...resource, agent }, action, prefix).status,
     );
 
-  /** Runs the checks of the full and of the plain check.sh. */
+  /** Runs the checks of check.sh. */
   function runChecks(host: RoutingHost, plan: Plan, prefix: readonly string[] = []) {
     const prefixed = Object.assign(Object.create(host), {
       run: (argv: string[], variables = {}) => host.run([...prefix, ...argv], variables),
     }) as RoutingHost;
-    return {
-      full: callScriptOnHost(prefixed, plan, 'check_causes_of_fatal_starts', ocfRoot, 'check.sh'),
-      plain: listServiceChecks(plan, 'yes').flatMap((check) => runPlainCheck(prefixed, check) || []),
-    };
+    return callScriptOnHost(prefixed, plan, 'check_causes_of_fatal_starts', ocfRoot, 'check.sh');
   }
 
   it('affects only its node if nginx lacks its configuration, and check.sh reports it', async () => {
@@ -170,12 +160,9 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a start
     const plan = planServices({ web: { follows: 'VI_1', nginx } });
     expect(compareAgents(host, findResource(plan, 'nginx'), 'start')).toEqual([notConfigured, notInstalled]);
     expect(compareAgents(host, findResource(plan, 'nginx'), 'stop')).toEqual([success, success]);
-    expect(runChecks(host, plan)).toEqual({
-      full: expect.stringMatching(/nginx\.conf does not exist.* web cannot start on that node/),
-      plain: [expect.stringContaining('nginx.conf does not exist.')],
-    });
+    expect(runChecks(host, plan)).toMatch(/nginx\.conf does not exist.* web cannot start on that node/);
     writeFileSync(nginx.configuration, '');
-    expect(runChecks(host, plan)).toEqual({ full: 'problems: 0\n', plain: [] });
+    expect(runChecks(host, plan)).toBe('problems: 0\n');
   });
 
   it('affects only its node if the monitor of nginx lacks wget and curl', async () => {
@@ -206,10 +193,9 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a start
     expect(startWith(`${directory}/below`)).toEqual([notConfigured, notInstalled]);
     // An update starts the resource where the disk is already mounted.
     expect(startWith(directory, `${directory}/below`)).toEqual([notConfigured, success]);
-    expect(runChecks(host, plan, withMounts(`${directory}/below`))).toEqual({
-      full: expect.stringContaining(`${directory}/below is mounted below`),
-      plain: [expect.stringContaining('is mounted below')],
-    });
+    expect(runChecks(host, plan, withMounts(`${directory}/below`))).toContain(
+      `${directory}/below is mounted below`,
+    );
   });
 
   it('affects only its node if an exported directory is missing, and check.sh reports it', async () => {
@@ -220,7 +206,7 @@ describe.skipIf(!canUseNetworkNamespaces || !requireTool('ocf-tester'))('a start
     const resource = findResource(plan, 'exportfs');
     expect(compareAgents(host, resource, 'start', prefix)).toEqual([notConfigured, notInstalled]);
     expect(compareAgents(host, resource, 'stop', prefix)).toEqual([success, success]);
-    expect(runChecks(host, plan).full).toMatch(/share does not exist/);
+    expect(runChecks(host, plan)).toMatch(/share does not exist/);
   });
 
   it.each([

@@ -2,7 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { copyShellFunctions } from '../../src/emit/plain/copied-functions.ts';
+import { copyShellFunctions } from '../../src/emit/targets/copied-functions.ts';
 import { requireRoot } from '../require-tool.ts';
 import { getAgentPath } from './agent-sandbox.ts';
 import { TrackAgentSandbox } from './track-agent-sandbox.ts';

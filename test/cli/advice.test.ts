@@ -7,9 +7,10 @@ import { useTemporaryDirectory } from './cli-run.ts';
 const { write, path, kp2pcm } = useTemporaryDirectory();
 
 const nodes = ['lb1/', 'lb2/'];
-/** With --plain, no standby replaces this stop, so only --manage-services keeps the failover. */
 const classic =
   'pidof nginx && exit 0\nsystemctl start nginx\nsleep 1\npidof nginx || systemctl stop keepalived';
+/** No standby replaces this stop, so only --manage-services keeps the failover. */
+const disabling = classic.replace('stop keepalived', 'disable --now keepalived');
 
 function writePair(script: string, timing = 'interval 2\nfall 3'): void {
   const check = `vrrp_script web {\nscript /etc/keepalived/web.sh\n${timing}\n}\n`;
@@ -53,7 +54,7 @@ describe('the advice of the verdict', () => {
     },
   );
 
-  it.each([[[]], [['--agents', 'fast', '--cluster-name', 'web']], [['--plain', '--keepalived', '2.3']]])(
+  it.each([[[]], [['--agents', 'fast', '--cluster-name', 'web']], [['--keepalived', '2.3']]])(
     'has a command in the report that keeps the options %j',
     async (options) => {
       writePair('pidof nginx');
@@ -67,10 +68,10 @@ describe('the advice of the verdict', () => {
   );
 
   it('keeps the quorum device and --no-companion in the command of the report', async () => {
-    writePair(classic);
-    await kp2pcm(['--quorum-device', 'vote', '--no-companion', '--plain', '-o', 'out', ...nodes]);
+    writePair(disabling);
+    await kp2pcm(['--quorum-device', 'vote', '--no-companion', '-o', 'out', ...nodes]);
     expect(findAdvisedArguments(readText('out', 'MIGRATION.md')).join(' ')).toBe(
-      '--quorum-device=vote --no-companion --plain --manage-services -o migration lb1/ lb2/',
+      '--quorum-device=vote --no-companion --manage-services -o migration lb1/ lb2/',
     );
   });
 
@@ -95,8 +96,8 @@ describe('the advice of the verdict', () => {
   });
 
   it('names the new failback of a check that stopped Keepalived, before and after it is followed', async () => {
-    writePair(classic);
-    const { stderr } = await kp2pcm(['--plain', '-o', 'out', ...nodes]);
+    writePair(disabling);
+    const { stderr } = await kp2pcm(['-o', 'out', ...nodes]);
     const before = readPlan('out').advice?.costs.join();
     await kp2pcm(findAdvisedArguments(stderr));
     for (const text of [before, readText('out', 'MIGRATION.md')]) expect(text).toContain('now fail back');
@@ -137,13 +138,13 @@ describe('an output directory of 0.6.0', () => {
       path('out', 'kp2pcm.sha256'),
       readText('out', 'kp2pcm.sha256').replace(/^.* plan\.json\n/m, ''),
     );
-    writePair(classic);
+    writePair(disabling);
   }
 
   it('keeps its resources under the same command, until the user follows the advice', async () => {
-    await writeEarlierDirectory(['--plain', '--manage-services']);
+    await writeEarlierDirectory(['--manage-services']);
     expect(await kp2pcm(['regenerate', 'out'])).toMatchObject({ exitCode: 0 });
-    const { stderr } = await kp2pcm(['--plain', '--manage-services', '-o', 'out', ...nodes]);
+    const { stderr } = await kp2pcm(['--manage-services', '-o', 'out', ...nodes]);
     expect(hasService('out')).toBe(false);
     expect(await kp2pcm(findAdvisedArguments(stderr))).toMatchObject({ exitCode: 0 });
     expect(hasService('out')).toBe(true);

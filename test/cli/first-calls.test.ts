@@ -38,20 +38,15 @@ describe('after migrate.sh, the terminal', () => {
     expect((await run('--diagnostics json keepalived.conf')).stderr).toContain('choose a quorum device');
   });
 
-  it('names the lines to read, and the arguments of a plain script, but offers no other form', async () => {
+  it('names the lines to read, but offers no other form', async () => {
     const { stdout, stderr } = await run('keepalived.conf');
     expect(stdout.split('\n')[Number(/first (\d+) lines/.exec(stderr)?.[1])]).toMatch(/^# Below this line/);
-    const plain = await run('--plain keepalived.conf');
-    expect(stderr).not.toMatch(/--plain|--agents/);
-    expect(plain.stdout.length).toBeLessThan(stdout.length / 3);
-    expect(plain.stdout).toContain(`usage: bash $0 ${/bash migrate.sh (.*) \(/.exec(plain.stderr)?.[1]}"`);
+    expect(stderr).not.toMatch(/--agents/);
   });
 
-  it.each(['', '--plain '])('names the option that prints the rollback script (%j)', async (form) => {
-    const [option] = /--emit rollback/.exec((await run(`${form}keepalived.conf`)).stderr) ?? [];
-    expect((await run(`${form}${option} keepalived.conf`)).stdout).toMatch(
-      /^#!.*\n# Gives .* back to Keepalived/,
-    );
+  it('names the option that prints the rollback script', async () => {
+    const [option] = /--emit rollback/.exec((await run('keepalived.conf')).stderr) ?? [];
+    expect((await run(`${option} keepalived.conf`)).stdout).toMatch(/^#!.*\n# Gives .* back to Keepalived/);
   });
 
   it('puts an open risk before the run', async () => {

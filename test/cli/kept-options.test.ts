@@ -34,7 +34,6 @@ describe('an output directory', () => {
     ['keepalived', ['--keepalived', '2.3']],
     ['cluster-name', ['--cluster-name', 'web']],
     ['agents', ['--agents', 'fast']],
-    ['plain', ['--plain']],
     ['pcs', ['--pcs', '0.12']],
   ])('keeps its options until --unset %s', async (unset, options) => {
     writeNodes();
@@ -117,7 +116,6 @@ describe('nothing is written, and the advised option works, if', () => {
   test.each<[string, string[], () => void, string[], string]>([
     ['a third node does not fit the quorum device', device, () => {}, ['lb3.conf'], 'note[KP476]'],
     ['a new option contradicts a kept one', ['--quorum', 'ignore'], () => {}, device, 'note[KP476]'],
-    ['--agents fast meets --plain', ['--plain'], () => {}, ['--agents', 'fast'], 'note[KP476]'],
     [
       'kp2pcm.yaml contradicts a kept option',
       device,

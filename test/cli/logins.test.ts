@@ -2,12 +2,16 @@ import { describe, expect, it } from 'vitest';
 import { findNearestLogins, listCollectedLogins, recordLogin } from '../../src/cli/collect/logins.ts';
 import { readScriptToRun } from '../../src/cli/run-script/script-to-run.ts';
 import type { CliIo } from '../../src/cli/session.ts';
+import { readStoredFile } from '../earlier-releases/stored/archive.ts';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
 const workplace = useTemporaryDirectory();
 
 const buildIo = (cwd: string) =>
   ({ cwd: workplace.path(cwd), env: { HOME: workplace.path('home') } }) as unknown as CliIo;
+
+const readScript = (name: string) =>
+  readScriptToRun([name], { ...buildIo('out'), stdin: {}, stdout: {}, stderr: {} } as CliIo);
 
 function collect(cwd: string, directory: string, destination: string): void {
   workplace.write({ [`${directory}/kp2pcm-facts.json`]: '{"name":"lb1.example.com"}' });
@@ -61,13 +65,22 @@ it.each([
   });
 });
 
-it.each(['--plain', '--no-plain'])(
-  'kp2pcm run finds the quorum device in the scripts of %s',
-  async (option) => {
-    workplace.write({ 'a.conf': buildSampleKeepalivedConf(100), 'b.conf': buildSampleKeepalivedConf(90) });
-    await workplace.kp2pcm([option, '--quorum-device=vote', '-o', 'out', 'a.conf', 'b.conf']);
-    const io = { ...buildIo('out'), stdin: {}, stdout: {}, stderr: {} } as CliIo;
-    for (const name of ['migrate.sh', 'check.sh'])
-      expect(readScriptToRun([name], io)).toHaveProperty('device', 'vote');
-  },
-);
+it('kp2pcm run finds the quorum device in the scripts', async () => {
+  workplace.write({ 'a.conf': buildSampleKeepalivedConf(100), 'b.conf': buildSampleKeepalivedConf(90) });
+  await workplace.kp2pcm(['--quorum-device=vote', '-o', 'out', 'a.conf', 'b.conf']);
+  for (const name of ['migrate.sh', 'check.sh']) expect(readScript(name)).toHaveProperty('device', 'vote');
+});
+
+it('kp2pcm run recognises the plain scripts of 1.0.0, and finds their quorum device', () => {
+  // The stored directory has no quorum device. 1.0.0 wrote these lines for one.
+  const lines = {
+    'migrate.sh':
+      'device=vote # The quorum device. pcs registers the cluster there, and changes nothing else.',
+    'check.sh': 'device=vote',
+  };
+  for (const [name, line] of Object.entries(lines)) {
+    const text = readStoredFile('1.0.0 with --plain', `out/${name}`);
+    workplace.write({ [`out/${name}`]: text.replace(/^state=/m, `${line}\n$&`) });
+    expect(readScript(name)).toMatchObject({ isPlain: true, device: 'vote' });
+  }
+});

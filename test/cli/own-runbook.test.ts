@@ -13,22 +13,19 @@ beforeEach(() =>
 );
 
 /** Writes an output directory with the files that 0.6.0 wrote. */
-async function writeDirectoryWithoutRunbook(...words: string[]): Promise<void> {
-  await translate(...words);
+async function writeDirectoryWithoutRunbook(): Promise<void> {
+  await translate();
   rmSync(path('out', 'RUNBOOK.md'));
   for (const name of ['.gitattributes', 'kp2pcm.sha256'])
     write({ [`out/${name}`]: read(name).replace(/.*RUNBOOK.*\n/, '') });
 }
 
-it.each(['--plain', '--no-plain'])(
-  'regenerate adds a collapsed runbook to an older directory of %s',
-  async (form) => {
-    await writeDirectoryWithoutRunbook(form);
-    expect((await kp2pcm(['regenerate'])).exitCode).toBe(0);
-    expect(read('RUNBOOK.md')).toBe((await kp2pcm(['--emit', 'runbook', form, ...pair])).stdout);
-    expect(read('.gitattributes')).toMatch(/^\/RUNBOOK.md .*linguist-generated/m);
-  },
-);
+it('regenerate adds a collapsed runbook to an older directory', async () => {
+  await writeDirectoryWithoutRunbook();
+  expect((await kp2pcm(['regenerate'])).exitCode).toBe(0);
+  expect(read('RUNBOOK.md')).toBe((await kp2pcm(['--emit', 'runbook', ...pair])).stdout);
+  expect(read('.gitattributes')).toMatch(/^\/RUNBOOK.md .*linguist-generated/m);
+});
 
 it('a RUNBOOK.md of the user is neither replaced, collapsed nor compared', async () => {
   await writeDirectoryWithoutRunbook();

@@ -1,77 +1,41 @@
-import { readFileSync } from 'node:fs';
-import { beforeEach, describe, expect, it } from 'vitest';
-import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
+// The option --plain existed up to 1.0.0.
+import { cpSync, readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { extractStoredSite, type StoredSite } from '../earlier-releases/stored/archive.ts';
+import { useTemporaryDirectory } from './cli-run.ts';
 
-const { write, path, kp2pcm } = useTemporaryDirectory();
+const { path, kp2pcm } = useTemporaryDirectory();
 const files = ['lb1.conf', 'lb2.conf'];
-const wasGeneratedWithPlainOption = () =>
-  readFileSync(path('out', 'migrate.sh'), 'utf8').includes('with --plain');
+const read = (...names: string[]): string => readFileSync(path(...names), 'utf8');
 
-beforeEach(() =>
-  write({ 'lb1.conf': buildSampleKeepalivedConf(150), 'lb2.conf': buildSampleKeepalivedConf(100) }),
-);
-
-describe('an output directory that was written with --plain', () => {
-  beforeEach(async () => {
-    expect((await kp2pcm(['--plain', '-o', 'out', ...files])).exitCode).toBe(0);
-  });
-
-  it('passes --check, and has no difference to its configuration', async () => {
-    expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
-    expect((await kp2pcm(['--check', '-o', 'out', ...files])).exitCode).toBe(0);
-    expect((await kp2pcm(['diff', 'out', 'lb1=lb1.conf,lb2=lb2.conf'])).exitCode).toBe(0);
-  });
-
-  it('fails --check after a change of the configuration', async () => {
-    write({ 'lb1.conf': buildSampleKeepalivedConf(160) });
-    expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(1);
-  });
-
-  it('stays plain when it is written again, until --no-plain is given', async () => {
-    write({ 'lb1.conf': buildSampleKeepalivedConf(160) });
-    await kp2pcm(['-o', 'out', ...files]);
-    expect(wasGeneratedWithPlainOption()).toBe(true);
-    expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
-    await kp2pcm(['--no-plain', '-o', 'out', ...files]);
-    expect(wasGeneratedWithPlainOption()).toBe(false);
-    expect((await kp2pcm(['--check', '-o', 'out'])).exitCode).toBe(0);
-  });
-
-  it('is not changed by --agents fast, and the error suggests --no-plain', async () => {
-    const { exitCode, stderr } = await kp2pcm(['--agents', 'fast', '-o', 'out', ...files]);
-    expect([exitCode, stderr, wasGeneratedWithPlainOption()]).toEqual([
-      3,
-      expect.stringContaining('--no-plain'),
-      true,
-    ]);
+it.each([
+  ['--plain', ...files],
+  ['check', '--plain', ...files],
+])('`%s %s` is refused with the upgrade step', async (...words) => {
+  expect(await kp2pcm(words)).toMatchObject({
+    exitCode: 2,
+    stdout: '',
+    stderr: expect.stringMatching(/'--plain' has been removed.*leave it out/s),
   });
 });
 
-describe('--plain', () => {
-  it('prints a migrate.sh that writes its rollback.sh', async () => {
-    expect((await kp2pcm(['--plain', ...files])).stdout).toContain("<<'END_OF_ROLLBACK'");
-  });
+it.each<[StoredSite, string]>([
+  ['0.3.0 with --plain', 'regenerate out'],
+  ['1.0.0 with --plain', 'regenerate out'],
+  ['1.0.0 with --plain', '-o out lb1.conf lb2.conf'],
+  ['1.0.0 with --plain', '--no-plain -o out lb1.conf lb2.conf'],
+])('a directory of %s becomes an ordinary one with `%s`', async (site, command) => {
+  extractStoredSite(site, path());
+  const { exitCode, stderr } = await kp2pcm(command.split(' '));
+  expect([exitCode, stderr]).toEqual([0, expect.not.stringContaining('--plain')]);
+  await kp2pcm(['-o', 'new', ...files]);
+  for (const name of ['kp2pcm.sha256', '.gitattributes']) expect(read('out', name)).toBe(read('new', name));
+});
 
-  it('makes kp2pcm check report a configuration that plain scripts do not support', async () => {
-    write({
-      'lb1.conf': buildSampleKeepalivedConf(150, 'use_vmac\n'),
-      'lb2.conf': buildSampleKeepalivedConf(100, 'use_vmac\n'),
-    });
-    const { exitCode, stderr } = await kp2pcm(['check', '--plain', ...files]);
-    expect([exitCode, stderr]).toEqual([3, expect.stringContaining('KP520')]);
-  });
-
-  it('cannot be used with --agents fast', async () => {
-    expect((await kp2pcm(['--plain', '--agents', 'fast', ...files])).exitCode).toBe(2);
-  });
-
-  it('changes an output directory from the fast profile only together with --agents standard', async () => {
-    await kp2pcm(['--agents', 'fast', '-o', 'out', ...files]);
-    expect((await kp2pcm(['--plain', '-o', 'out', ...files])).exitCode).toBe(3);
-    await kp2pcm(['--plain', '--agents', 'standard', '-o', 'out', ...files]);
-    expect(JSON.parse(readFileSync(path('out', 'plan.json'), 'utf8'))).toMatchObject({
-      agents: 'standard',
-      plain: true,
-    });
-  });
+it('diff says that the update of a plain cluster ends its rollback.sh', async () => {
+  extractStoredSite('1.0.0 with --plain', path());
+  cpSync(path('out'), path('stored'), { recursive: true });
+  await kp2pcm(['regenerate', 'out']);
+  const { stdout } = await kp2pcm(['diff', '--format', 'markdown', 'stored', 'out']);
+  expect(stdout).toMatch(/run the new migrate\.sh.*the plain rollback\.sh refuses to work/s);
 });

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
@@ -139,18 +139,6 @@ describe('migrate-plan.txt', () => {
     expect(read('new/out/.gitattributes')).toBe(attributes);
     expect((await check()).exitCode).toBe(0);
   });
-
-  it('is removed by --plain, unless it was edited', async () => {
-    writePair();
-    await translate();
-    const page = read('new/out/migrate-plan.txt');
-    write({ 'new/out/migrate-plan.txt': `${page}# a remark\n` });
-    expect((await translate('--plain')).stderr).toContain("'migrate-plan.txt' in 'out' was edited");
-    write({ 'new/out/migrate-plan.txt': page });
-    await translate('--plain');
-    expect(existsSync(path('new/out/migrate-plan.txt'))).toBe(false);
-    expect((await check()).exitCode).toBe(0);
-  });
 });
 
 it('CI gets no notice that needs no action, and an accepted warning does not advise accepting it', async () => {
@@ -277,15 +265,12 @@ describe('the comment', () => {
   });
 });
 
-it.each(['--no-plain', '--plain'])(
-  'with %s, the report opens with the verdict, and the steps of the runbook with the rehearsal',
-  async (form) => {
-    writePair();
-    await translate(form);
-    const report = read('new/out/MIGRATION.md');
-    expect(report).toMatch(/^# .*\n\n## Verdict\n\n\*\*As configured/);
-    expect(read('new/out/RUNBOOK.md')).toMatch(
-      /## Prepare the migration\n\n.*\n- \[ \] \*\*Rehearsal:.*kp2pcm rehearse.*kp2pcm verify/,
-    );
-  },
-);
+it('the report opens with the verdict, and the steps of the runbook with the rehearsal', async () => {
+  writePair();
+  await translate();
+  const report = read('new/out/MIGRATION.md');
+  expect(report).toMatch(/^# .*\n\n## Verdict\n\n\*\*As configured/);
+  expect(read('new/out/RUNBOOK.md')).toMatch(
+    /## Prepare the migration\n\n.*\n- \[ \] \*\*Rehearsal:.*kp2pcm rehearse.*kp2pcm verify/,
+  );
+});

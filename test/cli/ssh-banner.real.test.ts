@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, readFileSync } from 'node:fs';
+import { chmodSync } from 'node:fs';
 import { beforeEach, expect, it } from 'vitest';
 import { getScriptPart } from '../../templates/scripts/index.ts';
 import { useTemporaryDirectory } from './cli-run.ts';
@@ -24,12 +24,10 @@ const buildEnvironment = () => ({ PATH: `${workplace.path('bin')}:/usr/bin:/bin`
 const readErrors = (script: string) =>
   spawnSync('bash', ['--norc', '-c', script], { env: buildEnvironment(), encoding: 'utf8' }).stderr;
 
-const full = `${['run', 'nodes'].map(getScriptPart).join('')}node_functions=\n`;
-const plain = readFileSync(new URL('../../templates/plain/partials/plain-ssh.hbs', import.meta.url), 'utf8');
+const parts = `${['run', 'nodes'].map(getScriptPart).join('')}node_functions=\n`;
 
 it.each([
-  ['a full script', () => readErrors(`${full}on_node lb2 true`)],
-  ['a plain script', () => readErrors(`${plain}on lb2 true`)],
+  ['a script', () => readErrors(`${parts}on_node lb2 true`)],
   ['collect', async () => (await workplace.kp2pcm(['collect', 'lb2'], { env: buildEnvironment() })).stderr],
 ])('%s shows a refused login without the banner of sshd', async (_, logIn) => {
   const errors = await logIn();
@@ -37,6 +35,6 @@ it.each([
   expect(errors).not.toContain('Authorised');
 });
 
-it('a full script names the node whose connection has timed out', () => {
-  expect(readErrors(`${full}on_node frozen true`)).toContain('frozen');
+it('a script names the node whose connection has timed out', () => {
+  expect(readErrors(`${parts}on_node frozen true`)).toContain('frozen');
 });

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { reportFeaturesUnsupportedInPlainMode } from '../../src/emit/plain/refusals.ts';
 import { parseExports } from '../../src/keepalived/services/storage-files.ts';
 import type { TranslateInput } from '../../src/pipeline/input-and-result.ts';
 import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
@@ -132,9 +131,6 @@ describe('the translation of an NFS server or a mounted disk', () => {
       'IPaddr2 10s',
       'nfsnotify 30s',
     ]);
-    expect(reportFeaturesUnsupportedInPlainMode(plan)).toMatchObject([
-      { summary: '--plain cannot migrate an NFS server' },
-    ]);
     expect(primitives.flatMap(({ agent }) => (agent.includes('kp2pcm') ? agent : []))).toEqual([
       'ocf:kp2pcm:Filesystem',
       'ocf:kp2pcm:exportfs',
@@ -217,17 +213,11 @@ describe('kp2pcm init', () => {
     expect(intervals).toEqual([interval]);
   });
 
-  it.each([
-    [false, []],
-    [true, ['Restart the NFS server once']],
-  ])('asks for a restart of nfs-ganesha only for the plain scripts (%s)', (plain, titles) => {
+  it('asks for no restart of nfs-ganesha', () => {
     const fixture = cases.find(({ name }) => name === 'companion/ganesha');
     if (!fixture) throw new Error('no fixture');
-    const input = buildTranslateInputForFixture(fixture);
-    const { plan } = translate({ ...input, options: { ...input.options, plain } });
-    expect(plan?.manualSteps.filter(({ when }) => when === 'after').map(({ title }) => title)).toEqual(
-      titles,
-    );
+    const { plan } = translate(buildTranslateInputForFixture(fixture));
+    expect(plan?.manualSteps.filter(({ when }) => when === 'after')).toEqual([]);
   });
 
   it('keeps the order of nested disks below nfs-ganesha', () => {

@@ -59,10 +59,10 @@ it('only the first comment has the first step and the costs', () => {
   expect(explainHeadline(compare(plan, plan))).toEqual([]);
 });
 
-it.each([false, true])('the promise that the VIPs stay up excludes a split brain (plain: %s)', (plain) => {
+it('the promise that the VIPs stay up excludes a split brain', () => {
   for (const render of [renderReportText, renderRunbookText]) {
-    expect(render(planNodes(differentVips, { plain }).plan)).toMatch(/The VIPs stay up.*fix KP204 first/);
-    expect(render(planNodes(pair, { plain }).plan)).not.toContain('That holds only');
+    expect(render(planNodes(differentVips).plan)).toMatch(/The VIPs stay up.*fix KP204 first/);
+    expect(render(planNodes(pair).plan)).not.toContain('That holds only');
   }
 });
 

@@ -14,8 +14,8 @@ const planPair = (instance: InstanceOptions, options: TranslateOptions = {}) =>
   planNodes(renderVrrpPair(instance), options).plan;
 
 /** Returns today's files, and imitations of those of two earlier releases. */
-function writeReleases(instance: InstanceOptions, options?: TranslateOptions) {
-  const plan = planPair(instance, options);
+function writeReleases(instance: InstanceOptions) {
+  const plan = planPair(instance);
   const now = { plan, artefacts: emitArtefacts(plan), build: thisBuild };
   const imitate = (version: string, code: RegExp, replacement: string): Compared => ({
     plan,
@@ -30,7 +30,7 @@ function writeReleases(instance: InstanceOptions, options?: TranslateOptions) {
 }
 
 const pair = writeReleases({});
-const plain = writeReleases({}, { plain: true });
+const plain: Compared = { ...pair.v8, plan: { ...pair.now.plan, plain: true } };
 const describeUpgrade = (before: Compared, after: Compared): string => {
   const { code = [], stepsAfterMerge = [] } = compareBundles(before, after);
   return [...code, ...stepsAfterMerge].join(' ');
@@ -44,13 +44,13 @@ it('an upgrade with the same plan names the root service, and needs migrate.sh',
 });
 
 it('the upgrade of a plain directory does not promise that its rollback.sh still works', () => {
-  const text = describeUpgrade(plain.v8, plain.now);
-  expect(text).toMatch(/adds kp2pcm-own-address.*--no-plain.*plain rollback\.sh refuses/);
+  const text = describeUpgrade(plain, pair.now);
+  expect(text).toMatch(/adds kp2pcm-own-address.*To apply.*plain rollback\.sh refuses/);
   expect(text).not.toMatch(/still works|Undoing/);
 });
 
 it('the comment on 72 upgrades has each cluster, and says their common lines once', () => {
-  const [usual, other] = [compareBundles(pair.v8, pair.now), compareBundles(plain.v8, plain.now)];
+  const [usual, other] = [compareBundles(pair.v8, pair.now), compareBundles(plain, pair.now)];
   const clusters = Array.from({ length: 72 }, (_, index) => ({
     ...(index < 70 ? usual : other),
     ...(index === 69 && { lostFailovers: ['It stays.'] }),
@@ -62,7 +62,7 @@ it('the comment on 72 upgrades has each cluster, and says their common lines onc
   const texts = ['#### Cluster ', 'Another version', 'KP303', 'After the merge'];
   expect(texts.map((text) => comment.split(text).length - 1)).toEqual([72, 1, 1, 2]);
   expect(comment).toMatch(/^<!-- kp2pcm -->\n\*\*This change removes a failover.*\n\n- c69: It stays/);
-  expect(comment).toMatch(/except c70, c71\n[^#]*still works[^#]*#### For c70, c71\n[^#]*--no-plain/);
+  expect(comment).toMatch(/except c70, c71\n[^#]*still works[^#]*#### For c70, c71\n[^#]*refuses to work/);
 });
 
 it('a removed check or failback is a loss, but a renamed or replaced check is not', () => {

@@ -17,7 +17,6 @@ import { catalogue } from '../../src/diagnostics/catalogue.ts';
 import { cases, runCliOnFixture } from '../fixtures.ts';
 import { renderDiffSizeTable } from '../tools/quiet-diffs.ts';
 import { getFixturePlan, getFixturePlans } from './fixture-plans.ts';
-import { renderPlainSizeTable } from './plain-sizes.ts';
 import { featuresByGuidePage, generateTierSection } from './tier-sentences.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -63,7 +62,6 @@ async function renderExampleConfigJson() {
 const blockGeneratorsByPage: Readonly<Record<string, () => Blocks | Promise<Blocks>>> = {
   'grammar/README.md': () => generateGrammarSections(shownConfiguration, shownLine),
   'CONTRIBUTING.md': () => ({ 'quiet-diffs': renderDiffSizeTable() }),
-  'docs/guide/plain.md': () => ({ sizes: renderPlainSizeTable() }),
   'docs/reference/companion.md': generateYamlReferenceSections,
   'docs/reference/config-format.md': async () => ({
     ...generateSchemaFieldTables(JSON.parse(readRepositoryFile('docs/config.schema.json'))),

@@ -168,7 +168,6 @@ it.each([
   ['guide/fencing', firstPair],
   ['guide/changes', firstPair],
   ['reference/cluster', firstPair],
-  ['guide/plain', firstPair],
   ['guide/upgrading', firstPair],
 ])('the kp2pcm commands of docs/%s.md succeed', async (page, configuration) => {
   writeMasterAndBackupConfigs(configuration);

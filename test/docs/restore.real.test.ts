@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { PlainWorld } from '../emit/plain/plain-world.ts';
 import { StubWorld } from '../emit/worlds/stub-world.ts';
 import { planNodes } from '../memory-tree.ts';
 import { readManualBlock } from '../nodes/data/manual.ts';
@@ -11,11 +10,9 @@ import { renderVrrpPair } from '../vrrp-instance.ts';
 const pair = renderVrrpPair();
 const configPath = 'etc/keepalived/keepalived.conf';
 
-/** Runs a restore command of the manual below a node's root directory: after an edit, and after a loss of all files. */
-function expectCommandToRestore(index: number, nodeRoot: string, stateDirectory: string): void {
-  const command = readManualBlock('rollback.md', 'Restore keepalived.conf', 'sh', index)
-    .replace('/var/lib/kp2pcm/PLAN-ID', stateDirectory)
-    .replaceAll(' /', ' ./');
+/** Runs the restore command of the manual below a node's root directory: after an edit, and after a loss of all files. */
+function expectCommandToRestore(nodeRoot: string): void {
+  const command = readManualBlock('rollback.md', 'Restore keepalived.conf', 'sh', 0).replaceAll(' /', ' ./');
   const file = join(nodeRoot, configPath);
   const restore = (): string => {
     execFileSync('bash', ['-ec', command], { cwd: nodeRoot });
@@ -28,7 +25,7 @@ function expectCommandToRestore(index: number, nodeRoot: string, stateDirectory:
   expect(restore()).toBe(pair['lb2']);
 }
 
-it('the command of the manual restores keepalived.conf from the backup of the full scripts', () => {
+it('the command of the manual restores keepalived.conf from the backup', () => {
   const world = new StubWorld(planNodes(pair).plan);
   onTestFinished(() => world.remove());
   const nodeRoot = join(world.folder, 'root');
@@ -39,12 +36,5 @@ it('the command of the manual restores keepalived.conf from the backup of the fu
     KP_WORK_DIR: join(nodeRoot, stateDirectory),
   });
   expect(status, output).toBe(0);
-  expectCommandToRestore(0, nodeRoot, stateDirectory);
-});
-
-it('the command of the manual restores keepalived.conf from the backup of the plain scripts', () => {
-  const world = PlainWorld.create(pair);
-  onTestFinished(() => world.remove());
-  world.runToEnd('backup.sh');
-  expectCommandToRestore(1, join(world.folder, 'nodes/lb2'), world.stateDirectory);
+  expectCommandToRestore(nodeRoot);
 });

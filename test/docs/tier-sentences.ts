@@ -18,7 +18,6 @@ export const featuresByGuidePage: Readonly<Record<string, readonly string[]>> = 
     'databases and DRBD',
   ],
   'operation.md': ['check.sh'],
-  'plain.md': ['`--plain`'],
   'rehearsal.md': ['`rehearse`'],
   'rollback.md': ['the rollback'],
   'services.md': ['check scripts', 'notify scripts', '`--manage-services`', 'other services of kp2pcm.yaml'],

@@ -27,8 +27,8 @@ async function succeed(command: string): Promise<string> {
 }
 
 /** Returns what the user has decided, and what a new release must therefore keep. */
-const listDecisions = ({ agents = 'fast', plain, nodes, cluster, instances }: Plan) => ({
-  ...{ agents, plain, name: cluster.name, quorum: cluster.quorumPolicy, device: cluster.quorumDevice?.host },
+const listDecisions = ({ agents = 'fast', nodes, cluster, instances }: Plan) => ({
+  ...{ agents, name: cluster.name, quorum: cluster.quorumPolicy, device: cluster.quorumDevice?.host },
   nodes: nodes.map(({ name }) => name),
   vips: instances.flatMap(({ addresses }) => addresses.map(({ address }) => address)),
 });

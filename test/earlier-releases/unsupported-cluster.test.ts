@@ -9,14 +9,12 @@ import { readStoredFile, type StoredSite } from './stored/archive.ts';
 
 const workplace = useTemporaryDirectory();
 
-type Release = StoredSite | 'today' | 'today with --plain';
+type Release = StoredSite | 'today';
 type Files = Readonly<Record<string, string>>;
 
 function readScript(release: Release, name: 'migrate.sh' | 'rollback.sh'): string {
-  if (release !== 'today' && release !== 'today with --plain') return readStoredFile(release, `out/${name}`);
-  return (
-    emitArtefacts(planNodes(renderVrrpPair(), { plain: release !== 'today' }).plan, [name])[0]?.text ?? ''
-  );
+  if (release !== 'today') return readStoredFile(release, `out/${name}`);
+  return emitArtefacts(planNodes(renderVrrpPair()).plan, [name])[0]?.text ?? '';
 }
 
 const storeScripts = (release: Release, directory = 'scripts'): Files => ({
@@ -74,7 +72,6 @@ it.each<[string, () => Files]>([
     '1.0.0 has migrated with an older rollback.sh',
     () => ({ ...migrateFully('1.0.0'), 'scripts/rollback.sh': readScript('0.9.1', 'rollback.sh') }),
   ],
-  ['this release has migrated with --plain', () => migratePlainly('today with --plain')],
   ['this release has not finished updating', () => ({ ...update('1.0.0', 'today'), ...interrupted })],
   ['this release has migrated', () => migrateFully('today')],
   ['0.9.1 has rolled back', () => ({ serial: '9\n', 'planned.xml': '', ...storeScripts('0.9.1') })],

@@ -70,12 +70,6 @@ describe('a configuration with a secret in every kind of command', () => {
   });
 });
 
-it('--plain refuses a command with a secret', () => {
-  expect(listDiagnosticCodes(translateNodes(pairWithCheck('mysqladmin -pQuince'), { plain: true }))).toEqual([
-    'KP520',
-  ]);
-});
-
 it('the marker of a masked copy is a secret without any option before it', () => {
   expect(listWords(planCheck('/opt/probe KP2PCM_MASKED 80'))?.[0]).toMatch(
     /^\/opt\/probe KP2PCM_SECRET_\w{8} 80$/,

@@ -25,12 +25,3 @@ it('static routes are equivalent and need no manual step, also beside an empty s
   expect(fates).toEqual(['not-needed', 'equivalent', 'equivalent']);
   expect(plan?.manualSteps).toEqual(translateNodes({ lb1, lb2 }).plan?.manualSteps);
 });
-
-it('--plain refuses static entries', () => {
-  const before = 'static_rules {\nfrom 10.0.0.0/8 table 7 preference 9\n}\n';
-  const { plan, diagnostics } = translateNodes(renderVrrpPair({ before }), { plain: true });
-  expect(plan).toBeUndefined();
-  expect(diagnostics.map(({ summary }) => summary)).toContain(
-    '--plain cannot migrate static addresses, routes or rules',
-  );
-});

@@ -284,12 +284,11 @@ it('the advised command causes a warning until its placeholder is replaced', () 
 
 describe('the advice for a check that also sends mail', () => {
   const start = 'mail -s down root; systemctl start nginx';
-  // The plain scripts cannot replace the stop with a standby.
-  const advise = (script: string) =>
-    run(buildPair(script), { manageServices: false, plain: true }).plan.advice;
+  const advise = (script: string) => run(buildPair(script), { manageServices: false }).plan.advice;
 
   it('names the mail as a cost if the service removes a risk', () => {
-    const script = giveUp('! pidof nginx', start);
+    // No standby can replace this stop.
+    const script = giveUp('! pidof nginx', start, 'systemctl disable --now keepalived');
     expect(advise(script)?.options).toContain('--manage-services');
     expect(advise(script)?.costs[0]).toMatch(/no resource covers mail \(KP579\)\.$/);
     expect(run(buildPair(script)).warnings).toEqual(['KP579']);

@@ -2,7 +2,6 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { listChecksForPlainScripts } from '../../src/emit/plain/checks.ts';
 import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import { runCliOnFixture } from '../fixtures.ts';
 import { renderVrrpInstance } from '../vrrp-instance.ts';
@@ -32,8 +31,9 @@ it.each(['is_primary', 'role:db', 'db/primary', 'db+'])(
       blocks: `vrrp_script ${name} {\nscript /opt/role\n}\n`,
       files: {},
     };
-    const [check] = listChecksForPlainScripts(translateScriptPair(pair).plan);
-    const yaml = /checks: \{.*\}/.exec(check?.advice ?? '')?.[0];
+    const check = translateScriptPair(pair).plan.resources.find(({ id }) => id.startsWith('check-'));
+    // print_role_check_advice takes the name from the ID of the resource in this way.
+    const yaml = `checks: { ${check?.id.slice('check-'.length)}: { succeeds-on: one-node } }`;
     expect(translateScriptPair({ ...pair, yaml }).plan.roleChecks).toMatchObject([
       { name, succeedsOn: 'one-node' },
     ]);

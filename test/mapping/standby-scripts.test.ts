@@ -132,7 +132,6 @@ it.each([
 });
 
 it.each([
-  ['--plain cannot', { plain: true }],
   ['replicated data', { companion: parseCompanion('instances: {VI_1: {follows: db-clone}}\nfencing: none') }],
   [
     'only on the active node',

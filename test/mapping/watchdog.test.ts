@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readCompanion } from '../../src/companion/companion.ts';
 import { emitArtefacts } from '../../src/emit/artefacts.ts';
-import { reportFeaturesUnsupportedInPlainMode } from '../../src/emit/plain/refusals.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
 import { computeWatchdogFencing } from '../../src/plan/watchdog.ts';
 import { planNodes, translateNodes } from '../memory-tree.ts';
@@ -80,12 +79,6 @@ describe('fencing by watchdog is refused', () => {
 
   test('if the cluster ignores the loss of quorum', () => {
     expect(listErrors(3, { ...watchdog, quorum: 'ignore' })).toEqual(['KP561']);
-  });
-
-  test('with --plain', () => {
-    expect(reportFeaturesUnsupportedInPlainMode(planThree().plan)).toMatchObject([
-      { summary: '--plain cannot migrate a cluster with fencing by watchdog' },
-    ]);
   });
 });
 

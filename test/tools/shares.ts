@@ -1,15 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { groupByKey } from '../../src/collections/group-by-key.ts';
-import { emitArtefacts } from '../../src/emit/artefacts.ts';
 import { translate } from '../../src/pipeline/run-stages.ts';
 import { type Fate, fateKinds } from '../../src/plan/plan.ts';
 import { type CorpusCase, corpusCases, corpusFolder } from '../corpus.ts';
 
 /**
  * This script prints statistics on the outcomes (exact, manual and so on) of the directives in KP2PCM_CORPUS. The
- * statistics are grouped by the source_class in the corpus's manifest.json. It also counts the configurations that
- * --plain can translate, and prints why the others cannot. The exit code is 1 in these cases:
+ * statistics are grouped by the source_class in the corpus's manifest.json. The exit code is 1 in these cases:
  * - A valid Keepalived keyword has the outcome `unknown`.
  * - A directive with the outcome `manual` or `approximate` has no reason or no workaround.
  * - More than 3 % of the directives in the class `field` have the outcome `manual`.
@@ -38,15 +35,12 @@ function main(): number {
   const { entries } = JSON.parse(manifest) as { entries: readonly Entry[] };
   const classes = new Map(entries.map((entry) => [entry.file, entry.source_class]));
   const outcomesByClass = new Map<string, Fate[]>();
-  const plainResults: PlainResult[] = [];
   let refused = 0;
   // Skip the cases with `@` in their name, so that each file counts once. They repeat a file with different node names.
   for (const found of corpusCases.filter(({ name }) => !name.includes('@'))) {
     const { plan } = translate(found.input);
     if (!plan) refused++;
     const group = getSourceClass(found, classes);
-    if (plan)
-      plainResults.push(tryPlain(found, `${group}, ${plan.balancers ? 'with' : 'without'} a virtual server`));
     outcomesByClass.set(group, [...(outcomesByClass.get(group) ?? []), ...(plan?.fates ?? [])]);
   }
   const all = [...outcomesByClass.values()].flat();
@@ -56,27 +50,7 @@ function main(): number {
   console.log(`${refused} of the configurations are refused and have no part in this.`);
   for (const kind of ['manual', 'approximate', 'unknown'] as const)
     printTopKeywordsForOutcome(kind, outcomesByClass);
-  printShareOfPlain(plainResults);
   return checkOutcomeRequirements(all, outcomesByClass.get('field') ?? []);
-}
-
-type PlainResult = { readonly kind: string; readonly refusal?: string };
-
-function tryPlain({ name, input }: CorpusCase, kind: string): PlainResult {
-  const { plan, diagnostics } = translate({ ...input, options: { plain: true } });
-  if (plan && emitArtefacts(plan).length > 0) return { kind };
-  return { kind, refusal: `${name}: ${diagnostics.map(({ summary }) => summary).join('; ')}` };
-}
-
-function printShareOfPlain(results: readonly PlainResult[]): void {
-  for (const [kind, tried] of groupByKey(results, ({ kind }) => kind)) {
-    const refusals = tried.flatMap(({ refusal }) => refusal ?? []);
-    console.log(
-      [`\n--plain in ${kind}: ${tried.length - refusals.length} of ${tried.length}`, ...refusals].join(
-        '\n  ',
-      ),
-    );
-  }
 }
 
 function getSourceClass({ files }: CorpusCase, classes: ReadonlyMap<string, string>): string {

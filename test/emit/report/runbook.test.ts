@@ -18,13 +18,13 @@ it('the report of a pair with a check has at most 1,000 words, and leaves the co
   expect(report).toContain('(RUNBOOK.md)');
 });
 
-it.each([false, true])('the runbook begins with five lines for the person on call (plain: %s)', (plain) => {
-  const plan = planProxies({ plain });
+it('the runbook begins with five lines for the person on call', () => {
+  const plan = planProxies({});
   const lines =
     renderRunbookText(plan)
       .split('\n## ')[1]
       ?.match(/^\d\. .*/gm) ?? [];
-  const directory = `/var/lib/kp2pcm/${plain ? plan.planId : 'cluster/scripts'}`;
+  const directory = '/var/lib/kp2pcm/cluster/scripts';
   expect(lines).toHaveLength(5);
   expect(lines[1]).toMatch(new RegExp(`Why is a VIP down.*${directory}/check.sh.*crm_mon -1A.*journalctl`));
   expect(lines[4]).toContain(`${directory}/rollback.sh`);

@@ -133,11 +133,11 @@ it.each([
 });
 
 it.each([
-  [['rhel 9.4', 'rhel 9.4'], 'rhel 9.4', false],
-  [['ubuntu 24.04', 'debian 11'], 'debian 11 and ubuntu 24.04', false],
-  [['debian 12', 'rocky 8.10 <b>'], 'rocky 8.10', true],
-])('reviewers read that %j is experimental', (systems, names, plain) => {
-  const { plan } = judgeNodes({ facts: systems.map((distribution) => ({ distribution })) }, { plain });
+  [['rhel 9.4', 'rhel 9.4'], 'rhel 9.4'],
+  [['ubuntu 24.04', 'debian 11'], 'debian 11 and ubuntu 24.04'],
+  [['debian 12', 'rocky 8.10 <b>'], 'rocky 8.10'],
+])('reviewers read that %j is experimental', (systems, names) => {
+  const { plan } = judgeNodes({ facts: systems.map((distribution) => ({ distribution })) });
   for (const text of renderForReviewers(plan))
     expect(text).toContain(` Experimental: ${names} (only Debian 12 and 13 are tested).`);
 });

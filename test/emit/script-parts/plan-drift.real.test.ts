@@ -37,7 +37,6 @@ const render = (priority: number) =>
   })}`;
 const texts = { lb1: render(150), lb2: render(100) };
 const { plan } = planNodes(texts);
-const plainPlan = planNodes(texts, { plain: true }).plan;
 
 /** Runs shell commands in which pcs and cibadmin work on the CIB file. */
 function runOnCib(commands: string): string {
@@ -55,17 +54,7 @@ const loadPlan = (loaded: Plan) => writeFileSync(cib, emitTarget(loaded, 'cib.xm
 /** Runs the part of check.sh that compares the cluster with the plan, and then `more`. Returns the lines of output. */
 function runComparison(checked: Plan, more = ''): string[] {
   const text = emitArtefacts(checked, ['check.sh'])[0]?.text ?? '';
-  const script = checked.plain
-    ? text
-        .replace(
-          /^\[\[ -e \$state.*\nmapfile .*/m,
-          `nodes=(${checked.nodes.map(({ name }) => name).join(' ')})`,
-        )
-        .replace(
-          /^this_node=.*?^(report_differences_from_plan(?:\\\n|[^\n])*).*?^exit "\$status"\n/ms,
-          '$1\n((status)) || echo ok\n',
-        )
-    : replaceMain(text, 'read_plan\ncheck_changes_by_hand');
+  const script = replaceMain(text, 'read_plan\ncheck_changes_by_hand');
   const output = runOnCib(script + more);
   expect(output).toMatch(/^(?:ok|NOT OK)\b/m);
   return output.split('\n');
@@ -135,7 +124,7 @@ describe.skipIf(!ready)('check.sh', () => {
     loadPlan(plan);
     runPcs(`pcs resource update vip-192.0.2.5 op monitor interval=5s timeout=30s
       pcs resource update route-10.9.0.0-16 op monitor interval=3s timeout=30s`);
-    expect([listComplaints(), listComplaints(plainPlan)]).toEqual([[], []]);
+    expect(listComplaints()).toEqual([]);
   });
 
   it('accepts a notify script beside a managed service', () => {
@@ -183,7 +172,6 @@ describe.skipIf(!ready)('check.sh', () => {
       expect(doesFailOver(failure)).toBe(false);
       const [first = ''] = listComplaints();
       expect(first).toMatch(complaint);
-      expect(listComplaints(plainPlan)[0]).toBe(first.replace('NOT OK  ', 'NOT OK: '));
       runPcs(getRepairCommand(first));
       expect([listComplaints(), doesFailOver(failure)]).toEqual([[], true]);
     },
@@ -221,7 +209,6 @@ describe.skipIf(!ready)('check.sh', () => {
       runPcs(edit);
       const [first = ''] = listComplaints();
       expect(first).toMatch(complaint);
-      expect(listComplaints(plainPlan)[0]).toBe(first.replace('NOT OK  ', 'NOT OK: '));
       runPcs(getRepairCommand(first));
       expect(listComplaints()).toEqual([]);
     },
@@ -306,11 +293,7 @@ describe.skipIf(!ready)('check.sh', () => {
 
   it.runIf(runsEverything)('has no complaint about any fixture as it was migrated', async () => {
     const { getFixturePlans } = await import('../../docs/fixture-plans.ts');
-    const { plainPlans } = await import('../plain/plain-plans.ts');
-    for (const [name, fixturePlan] of [
-      ...getFixturePlans(),
-      ...plainPlans.map((one) => [one.name, one.plan] as const),
-    ]) {
+    for (const [name, fixturePlan] of getFixturePlans()) {
       // cib.xml has no constraints on a clone that the user has created.
       const { followed = [], resources } = fixturePlan;
       if (followed.some(({ resource }) => resources.every(({ id }) => id !== resource))) continue;
@@ -320,14 +303,14 @@ describe.skipIf(!ready)('check.sh', () => {
   });
 });
 
-describe.skipIf(!ready).each([false, true])('beside a cloned service, check.sh with plain=%s', (plain) => {
+describe.skipIf(!ready)('beside a cloned service, check.sh', () => {
   usePreloadedPcs();
 
   const pair = renderVrrpPair({
     before: 'vrrp_script chk {\nscript "pidof haproxy"\n}\n',
     lines: 'track_script {\nchk\n}',
   });
-  const managed = planNodes(pair, { manageServices: true, plain }).plan;
+  const managed = planNodes(pair, { manageServices: true }).plan;
 
   it('names each added order between the group and the service, and its advice removes them', () => {
     loadPlan(managed);
@@ -348,7 +331,7 @@ describe.skipIf(!ready).each([false, true])('beside a cloned service, check.sh w
   it('does not take the name of a group for the kind of an order', () => {
     const rename = (text: string) => text.replaceAll('VI_1', 'web-after-db');
     const texts = Object.fromEntries(Object.entries(pair).map(([node, text]) => [node, rename(text)]));
-    const { plan } = planNodes(texts, { manageServices: true, plain });
+    const { plan } = planNodes(texts, { manageServices: true });
     loadPlan(plan);
     runPcs('pcs constraint order interface-eth0-clone then web-after-db kind=Optional id=harmless --force');
     expect(listComplaints(plan)).toEqual([]);

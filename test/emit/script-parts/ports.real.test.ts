@@ -1,5 +1,4 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { getScriptPart } from '../../../templates/scripts/index.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
@@ -156,34 +155,5 @@ describe.skipIf(!canRun)('the probe of the ports', () => {
     expect(runOnMachines(`${load('lb2', iptables)}; probe`).slice(1)).toEqual([
       expect.stringMatching(/^!! lb2: Neither firewalld, ufw nor nftables .* tcp\/2224 .* 192\.0\.2\.1 /),
     ]);
-  });
-});
-
-describe.skipIf(!canRun)('the probe of the plain migrate.sh', () => {
-  const readPartial = (name: string) => readFileSync(`templates/plain/partials/plain-${name}.hbs`, 'utf8');
-  const plainScript = `set -uo pipefail; nodes=(lb1 lb2) ssh_options=(-o x)
-    ssh() { on "\${@:4}"; }; stop() { echo "$1"; }; getent() { echo "$2"; }
-    ${readPartial('run-function')}${readPartial('ports')}`;
-  const probe = `for port in '192.0.2.2 tcp 2224' '192.0.2.2 udp 5405' '2001:db8::2 udp 5406'; do check_port lb2 $port; done`;
-
-  it('names each closed port, and no open one', () => {
-    const rejects = renderTable('inet filter', 'input', 'tcp dport 2224 reject; udp dport 5406 drop;');
-    expect(runOnMachines(`${probe}; echo open; ${load('lb2', rejects)}; ${probe}`, plainScript)).toEqual([
-      'open',
-      expect.stringMatching(/^lb1 cannot reach tcp port 2224 of lb2\. Open /),
-      expect.stringMatching(/^lb1 cannot reach udp port 5406 of lb2\. /),
-    ]);
-  });
-
-  it('accepts a running pcsd, and warns of an address on which it cannot listen', () => {
-    const pcsd = 'timeout 20 systemd-socket-activate --listen 2224 sleep 20';
-    expect(
-      runOnMachines(
-        `ip netns exec lb2 ${pcsd} 2>/dev/null & pcsd=$!
-        until [[ $(on lb2 ss -Hlnt) ]]; do sleep 0.1; done
-        check_port lb2 192.0.2.2 tcp 2224; check_port lb2 192.0.2.9 udp 5405; kill $pcsd`,
-        plainScript,
-      ),
-    ).toEqual(['Warning: udp port 5405 of lb2 is not tested.']);
   });
 });

@@ -1,7 +1,7 @@
 // The gate and live/system-upgrade cause these faults on live nodes, and follow the advice.
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { copyShellFunctions } from '../../../src/emit/plain/copied-functions.ts';
+import { copyShellFunctions } from '../../../src/emit/targets/copied-functions.ts';
 
 function runFunction(name, setUp) {
   const code = copyShellFunctions([name]).replace('/var/lib/pacemaker/cib/', '');

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { copyShellFunctions } from '../../../src/emit/plain/copied-functions.ts';
+import { copyShellFunctions } from '../../../src/emit/targets/copied-functions.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { requireRoot } from '../../require-tool.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';

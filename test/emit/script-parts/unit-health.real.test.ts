@@ -1,9 +1,7 @@
 // Runs the functions that inspect and adopt a unit on a node, with stubs for systemd and the kernel.
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { copyShellFunctions } from '../../../src/emit/plain/copied-functions.ts';
-import { listManagedSystemdUnits } from '../../../src/emit/plain/handover.ts';
-import { getFixturePlan } from '../../docs/fixture-plans.ts';
+import { copyShellFunctions } from '../../../src/emit/targets/copied-functions.ts';
 
 /** @param unit Shell assignments with the properties of the unit, and with what else the stubs answer. */
 function runOnNode(call: string, unit: string): string {
@@ -80,20 +78,6 @@ describe('preflight', () => {
   it('stops for a cloned service that has failed on a standby, where it has no sockets to show', () => {
     expect(check('ActiveState=failed ControlGroup=')).toMatch(/^problem web has failed.*ip_nonlocal_bind/);
   });
-
-  it.each([
-    ['running', 'lb1', 0],
-    ['exited', 'lb1', 1],
-    ['dead', 'lb1', 1],
-    ['dead', '', 0],
-  ])(
-    'of the plain script judges a replacing unit that is %s, beside the VIP on "%s"',
-    (state, holder, status) => {
-      const [unit] = listManagedSystemdUnits(getFixturePlan('pairs/managed-services'));
-      const stubs = `ip() { echo ${holder}; }; systemctl() { [[ $3 == Id ]] && echo "$5" || echo SubState=${state}; }`;
-      expect(spawnSync('bash', ['-c', `${stubs}; ${unit?.check}`]).status).toBe(status);
-    },
-  );
 
   it.each([
     'listens=192.0.2.5:80 nonlocal=1',

@@ -12,7 +12,7 @@ test.each([
   ['scripts/run.sh', true],
   ['agents/parts/ocf-agent.sh', true],
   ['migrate.sh.hbs', true],
-  ['plain/new-template.hbs', true],
+  ['new/template.hbs', true],
   ['scripts/.run.sh.swp', false],
   ['agents/parts/__pycache__/watch.pyc', false],
 ])('a change of templates/%s changes the checksum of the script code: %s', (name, isScriptCode) => {

@@ -17,16 +17,13 @@ const renderPlanSpecificSection = (plan: Plan) =>
     '',
   );
 
-// The limits leave at most a tenth of room. From one file, the script must also find the peer. On standard output,
-// the plain script includes its rollback.
+// The limits leave at most a tenth of room. From one file, the script must also find the peer.
 it.each([
-  { files: 2, plain: false, isPrinted: false, limit: 8900 },
-  { files: 2, plain: true, isPrinted: false, limit: 1740 },
-  { files: 1, plain: false, isPrinted: true, limit: 9030 },
-  { files: 1, plain: true, isPrinted: true, limit: 2180 },
-])('the whole migrate.sh of a bare pair has at most $limit lines', ({ files, plain, isPrinted, limit }) => {
+  { files: 2, isPrinted: false, limit: 8900 },
+  { files: 1, isPrinted: true, limit: 9030 },
+])('the whole migrate.sh of a bare pair has at most $limit lines', ({ files, isPrinted, limit }) => {
   const pair = renderVrrpPair();
-  const { plan } = files === 2 ? planNodes(pair, { plain }) : translateSingleFile(pair.lb1, { plain });
+  const { plan } = files === 2 ? planNodes(pair) : translateSingleFile(pair.lb1);
   const artefacts = plan ? emitArtefacts(plan, isPrinted ? ['migrate.sh'] : undefined) : [];
   const script = artefacts.find(({ name }) => name === 'migrate.sh');
   expect(script && countLines(script.text)).toBeLessThanOrEqual(limit);

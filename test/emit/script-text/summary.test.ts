@@ -108,7 +108,7 @@ it.each([
 });
 
 it('the report names --agents fast only if that saves a second or more', () => {
-  expect(renderReportText(planVips(4))).not.toMatch(/--agents|--plain/);
+  expect(renderReportText(planVips(4))).not.toMatch(/--agents/);
   expect(renderReportText(planVips(12))).toContain('--agents fast');
 });
 

@@ -3,12 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { copyShellFunctions } from '../../../src/emit/plain/copied-functions.ts';
+import { copyShellFunctions } from '../../../src/emit/targets/copied-functions.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { translateScriptPair } from '../../mapping/script-pair.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
-import { PlainWorld } from '../plain/plain-world.ts';
 import { ReactingWorld } from '../worlds/reacting-world.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-copies-'));
@@ -60,8 +59,8 @@ describe('the checksum of a script', () => {
 });
 
 const edited = `${masked} again`;
-const buildPlan = (copy: string, plain = false): Plan => ({
-  ...planNodes(renderVrrpPair(), { plain }).plan,
+const buildPlan = (copy: string): Plan => ({
+  ...planNodes(renderVrrpPair()).plan,
   scriptCopies: translateCopy(copy),
 });
 
@@ -83,13 +82,4 @@ it('preflight stops an update until an edited copy is on the nodes, and only war
   const { status, output } = world.runScript('migrate.sh', ['--yes']);
   expect([status, output.includes(path)], output).toEqual([0, false]);
   expect(output).toContain('If you have changed keepalived.conf, change it on the nodes too');
-});
-
-it('the plain migrate.sh stops before any change if a node lacks the edit of a copy', () => {
-  writeFileSync(path, exact);
-  const world = new PlainWorld(buildPlan(edited, true), renderVrrpPair());
-  onTestFinished(() => world.remove());
-  const { status, output } = world.run('migrate.sh', { typed: 'no' });
-  expect(output).toContain(`lb2: ${path} differs from the copy`);
-  expect([status, world.listChanges()]).toEqual([1, []]);
 });

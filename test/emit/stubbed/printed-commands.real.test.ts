@@ -5,7 +5,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { useTemporaryDirectory } from '../../cli/cli-run.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
-import { describeHealthyState, PlainWorld } from '../plain/plain-world.ts';
 import { ReactingWorld } from '../worlds/reacting-world.ts';
 
 const { write, kp2pcm } = useTemporaryDirectory();
@@ -18,15 +17,12 @@ function listPrintedCommands(script = ''): string[] {
   return firstLines.match(new RegExp(`(?:bash \\S+|kp2pcm(?= -))(?: ${option})*|${option}`, 'g')) ?? [];
 }
 
-it.each([[[]], [['--plain']]])(
-  'the printed option gets MIGRATION.md from the command with %j',
-  async (form) => {
-    write({ 'keepalived.conf': pair.lb1 });
-    const [option = ''] = listPrintedCommands((await kp2pcm([...form, 'keepalived.conf'])).stdout);
-    const { exitCode, stdout } = await kp2pcm([...form, 'keepalived.conf', ...option.split(' ')]);
-    expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/^# From Keepalived to Pacemaker\n/)]);
-  },
-);
+it('the printed option gets MIGRATION.md from the command', async () => {
+  write({ 'keepalived.conf': pair.lb1 });
+  const [option = ''] = listPrintedCommands((await kp2pcm(['keepalived.conf'])).stdout);
+  const { exitCode, stdout } = await kp2pcm(['keepalived.conf', ...option.split(' ')]);
+  expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/^# From Keepalived to Pacemaker\n/)]);
+});
 
 it('the printed commands check the nodes, migrate and roll back', () => {
   const world = new ReactingWorld(planNodes(pair).plan);
@@ -45,13 +41,4 @@ it('the printed commands check the nodes, migrate and roll back', () => {
   expect(world.readFile('masked/lb2-keepalived')).toBe('yes\n');
   type(undo);
   expect(world.listChangingCommands()).toContain('lb2: systemctl start keepalived.service');
-});
-
-it('the only printed command of a plain script rolls back', () => {
-  const world = new PlainWorld(planNodes(pair, { plain: true }).plan, pair, ['migrate.sh']);
-  onTestFinished(() => world.remove());
-  const [, ...commands] = listPrintedCommands(world.readFile('scripts/migrate.sh'));
-  expect(commands).toEqual(['bash rollback.sh']);
-  world.runToEnd('migrate.sh').runToEnd('rollback.sh');
-  expect(world.describeState()).toEqual(describeHealthyState('keepalived'));
 });

@@ -3,7 +3,6 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes, translateSingleFile } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
-import { PlainWorld } from '../plain/plain-world.ts';
 import { StubCorosyncCluster } from '../worlds/corosync-world.ts';
 import type { StubWorld } from '../worlds/stub-world.ts';
 
@@ -58,14 +57,6 @@ describe('if the node names belong to another network than VRRP', () => {
     const file = 'corosync/lb1/corosync.conf';
     world.writeFile(file, world.readFile(file)?.replace(/name: lb(\d)/g, '$&\nring1_addr: 192.0.2.$1') ?? '');
     expect(runPreflight(world)).toMatchObject(silentSuccess);
-  });
-
-  it('the plain migrate.sh continues only after the answer "accept"', () => {
-    const world = addManagementNetwork(PlainWorld.create(texts));
-    expect(world.run('migrate.sh')).toMatchObject(exitWith(1, printedYaml));
-    expect(world.listChanges()).toEqual([]);
-    const { output } = world.runScript('migrate.sh', [], { TYPED: 'accept\nsecret\nno' });
-    expect(output).toContain('Type yes to continue');
   });
 });
 

@@ -6,7 +6,6 @@ import type { Plan } from '../../../src/plan/plan.ts';
 import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
-import { PlainWorld } from '../plain/plain-world.ts';
 import { ReactingWorld } from '../worlds/reacting-world.ts';
 import { type StubRun, StubWorld } from '../worlds/stub-world.ts';
 
@@ -63,18 +62,6 @@ describe('a first migration that the verdict forbids', () => {
     const world = track(new StubWorld(risky));
     world.writeFile('work/cutover-begun', '');
     expect(runPreflight(world)).toMatchObject(passed);
-  });
-
-  it('is refused by the plain script', () => {
-    const [lb1, lb2] = [1, 2].map(
-      (at) => renderVrrpPair({ lines: `unicast_src_ip 192.0.2.1${at}\nunicast_peer {\n192.0.2.13\n}` }).lb1,
-    ) as [string, string];
-    const world = track(PlainWorld.create({ lb1, lb2 }));
-    expect(world.run('migrate.sh')).toMatchObject({
-      status: 1,
-      output: expect.stringMatching(/forbids .*KP210/),
-    });
-    expect(world.listChanges()).toEqual([]);
   });
 });
 

@@ -1,12 +1,9 @@
-import { spawnSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { planDatabasePair, roleDeclarations } from '../../companion/database-pair.ts';
 import { requireRoot } from '../../require-tool.ts';
-import { withScriptFile } from '../../script-loader.ts';
 import { buildHealthyCrmMonXml } from '../worlds/healthy-status.ts';
 import { StubWorld } from '../worlds/stub-world.ts';
 
@@ -166,39 +163,5 @@ describe.skipIf(!requireRoot('preflight runs the checks with chroot'))('migrate.
     const { output } = simulateCluster(planDatabasePair('')).callScriptFunctions('migrate.sh', commands);
     expect(output).toContain('check-is_primary is failing on db2, as it was before the cutover');
     expect(output).toMatch(/^0 problems$/m);
-  });
-});
-
-describe('the plain check.sh', () => {
-  function listProblems(yaml: string, { primary, replica }: Results): string[] {
-    const [script] = emitArtefacts(planDatabasePair(yaml, { plain: true }), ['check.sh']);
-    const stubs = `ssh() { :; }; crm_mon() { :; }; cibadmin() { :; }; crm_simulate() { :; }
-      attrd_updater() {
-        case $4 in *primary) values=${primary} ;; *replica) values=${replica} ;; *) values=11 ;; esac
-        for at in 0 1; do echo "name=\\"$4\\" host=\\"db$((at + 1))\\" value=\\"\${values:at:1}\\""; done
-      }`;
-    const { stdout } = withScriptFile(`${stubs}\n${script?.text}`, (path) =>
-      spawnSync('bash', [path], { encoding: 'utf8' }),
-    );
-    return stdout.match(/(?<=^NOT OK: )check-[^.,]*/gm) ?? [];
-  }
-
-  it.each([
-    ['accepts checks that succeed on all nodes', '', { primary: '00', replica: '00' }, []],
-    [
-      'reports a failing check that is not declared as a role check',
-      '',
-      { primary: '00', replica: '01' },
-      ['check-is_replica is failing on db2'],
-    ],
-    ['accepts role checks that each succeed on one node', roleDeclarations, usualResults, []],
-    [
-      'reports role checks that succeed on both nodes or on none',
-      roleDeclarations,
-      { primary: '00', replica: '11' },
-      ['check-is_primary succeeds on db1 db2', 'check-is_replica is not healthy on any node'],
-    ],
-  ])('%s', (_, yaml, results, problems) => {
-    expect(listProblems(yaml, results)).toEqual(problems);
   });
 });

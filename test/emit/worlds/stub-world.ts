@@ -72,9 +72,9 @@ export interface StubRun {
  * The simulated nodes have no network, so they offer no port to the probe. They have no jobs or processes of their own
  * either. ports.real.test.ts and controls.real.test.ts test these functions.
  */
-export function omitPortProbe(script: string): string {
+function omitPortProbe(script: string): string {
   return script.replace(
-    /^(?:node_listen_on_ports|node_report_closed_ports|check_port|node_find_keepalived_controls)\(\) \{.*$/gm,
+    /^(?:node_listen_on_ports|node_report_closed_ports|node_find_keepalived_controls)\(\) \{.*$/gm,
     '$&\n  return 0',
   );
 }

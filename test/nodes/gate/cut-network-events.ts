@@ -3,7 +3,7 @@ import { pause } from '../harness/live-cluster.ts';
 import type { GateEvent, Step } from './event.ts';
 import { getPeer, roleFile } from './forms.ts';
 
-const forms = ['plain'];
+const forms = ['two-links'];
 
 const setPort =
   (setting: string): Step =>

@@ -102,12 +102,12 @@ export const events: Readonly<Record<string, GateEvent>> = {
     repair: run(':', `${multipleActive} --delete`),
     hasLongNeighbourCache: true,
     forbidsSplitBrain: true,
-    only: { target: 'active', forms: ['default', 'three-nodes', 'plain'] },
+    only: { target: 'active', forms: ['default', 'three-nodes', 'two-links'] },
   },
   split: { ...split, only: { target: 'both', forms: ['default', 'quorum'] } },
   // Each of two Corosync links keeps the cluster together when the other fails.
-  'first-link': { ...split, forbidsSplitBrain: true, only: { target: 'both', forms: ['plain'] } },
-  'second-link': { ...secondCable, only: { target: 'both', forms: ['plain'] } },
+  'first-link': { ...split, forbidsSplitBrain: true, only: { target: 'both', forms: ['two-links'] } },
+  'second-link': { ...secondCable, only: { target: 'both', forms: ['two-links'] } },
   'tracked-link': { ...secondCable, disablesNode: true, only: { forms: ['quorum', 'three-nodes'] } },
   // A tool for configuration management removes the files that it does not know. Then the service fails.
   purge: {

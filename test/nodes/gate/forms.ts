@@ -16,6 +16,8 @@ export interface Form {
   readonly nodes?: readonly string[];
   /** The options of kp2pcm. */
   readonly options: readonly string[];
+  /** True if a round that begins with the release 1.0.0 gives it `--plain` too. */
+  readonly wasPlain?: true;
   /** The contents of kp2pcm.yaml. */
   readonly settings?: Readonly<Record<string, unknown>> & {
     readonly cluster?: Readonly<Record<string, unknown>>;
@@ -52,6 +54,10 @@ export interface Form {
 
 export const hasQuorumDevice = ({ options, settings }: Form): boolean =>
   options.includes('--quorum-device') || settings?.cluster?.['quorum-device'] !== undefined;
+
+/** Returns the form as the other release translates it, if the round has one. */
+export const adaptFormToRelease = (form: Form, release?: string): Form =>
+  release && form.wasPlain ? { ...form, options: [...form.options, '--plain'] } : form;
 
 export const listMachines = (form: Form): readonly string[] => [
   ...listNodes(form),
@@ -210,8 +216,9 @@ export const forms: Readonly<Record<string, Form>> = {
       { name: 'pool', unit: 'pool', state: 'running', stopTimeoutMs: 90_000 },
     ],
   },
-  plain: {
-    options: ['--plain'],
+  'two-links': {
+    options: [],
+    wasPlain: true,
     hasSecondNetwork: true,
     settings: {
       nodes: Object.fromEntries(

@@ -42,7 +42,7 @@ export const longTermEvents: Readonly<Record<string, GateEvent>> = {
     },
     hasLongNeighbourCache: true,
   },
-  'full-disk': { ...fullDisk, only: { target: 'active', forms: ['default', 'quorum', 'plain'] } },
+  'full-disk': { ...fullDisk, only: { target: 'active', forms: ['default', 'quorum', 'two-links'] } },
   // A cluster that the administrator has created lacks the service that saves the CIB again.
   'full-disk-without-service': {
     ...fullDisk,
@@ -62,6 +62,6 @@ export const longTermEvents: Readonly<Record<string, GateEvent>> = {
       ]),
     repair: (pair, node) => brokenService.repair(pair, getPeer(node)),
     comparesRole: true,
-    only: { target: 'other', forms: ['quorum', 'plain'] },
+    only: { target: 'other', forms: ['quorum', 'two-links'] },
   },
 };

@@ -16,7 +16,7 @@ export async function countRequestsDuring(
   return [...first, ...later];
 }
 
-/** The full scripts begin a step with `== NAME`, and the plain ones with its number. */
+/** The scripts begin a step with `== NAME`, and the plain ones of 1.0.0 with its number. */
 function findStepAt(timeMs: number, output: readonly TimedOutput[]): string {
   const printed = output.flatMap((piece) => (piece.timeMs <= timeMs ? piece.text : [])).join('');
   const step = printed.match(/^(?:==|\d+\.) .*/gm)?.at(-1);

@@ -1,6 +1,5 @@
-import { copyOutputToNode } from '../harness/bundle.ts';
+import { copyOutputToNode, requireExitStatus } from '../harness/bundle.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { type Form, listMachines } from './forms.ts';
 import { Pair } from './pair.ts';
 import { waitForCheckScript, waitForRecovery } from './play-event.ts';

@@ -41,6 +41,6 @@ export const oneWayEvents: Readonly<Record<string, GateEvent>> = {
     },
     repair: (pair) => pair.runOnAll('sysctl -q net.ipv6.conf.all.forwarding=0; nft delete table ip6 router'),
     hasLongNeighbourCache: true,
-    only: { target: 'other', forms: ['quorum', 'three-nodes', 'plain'] },
+    only: { target: 'other', forms: ['quorum', 'three-nodes', 'two-links'] },
   },
 };

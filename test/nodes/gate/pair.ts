@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { type CommandResult, runCommand } from '../../../src/cli/nodes/run-command.ts';
-import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
 import { askForUnits } from '../../../src/collect/named-units.ts';
 import { waitForExit } from '../data/data-nodes.ts';
 import { nodeOutputDirectory } from '../harness/bundle.ts';
 import { waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { type LiveCluster, pause } from '../harness/live-cluster.ts';
+import { answeredPlainMigration } from '../harness/plain-scripts.ts';
 import { startRequestLog } from '../harness/request-log.ts';
 import { startQuorumDevice } from '../services/service-pair.ts';
 import { type Form, hasQuorumDevice, listKeepalivedFiles, listNodes, roleFile, web } from './forms.ts';
@@ -38,6 +38,8 @@ export class Pair {
   /** These nodes serve the VIPs. A further machine of the cluster is the quorum device. */
   readonly nodes: readonly string[];
   isMigrated = false;
+  /** True while the cluster has the plain scripts of 1.0.0, which take no options. */
+  isPlain = false;
   /** The longest shutdown in the current event. */
   shutdownMs = 0;
   /** The output of the last script. */
@@ -146,7 +148,7 @@ export class Pair {
     };
   }
 
-  /** Runs a command that starts a script, and records its output. The plain rollback.sh reads the answer yes. */
+  /** Runs a command that starts a script, and records its output. The plain rollback.sh of 1.0.0 reads the answer yes. */
   runScript(node: string, command: string): Promise<CommandResult> {
     const output: TimedOutput[] = [];
     this.output = output;
@@ -160,8 +162,8 @@ export class Pair {
   migrate(): Promise<CommandResult> {
     const { form } = this;
     const device = hasQuorumDevice(form) ? '--device-password-file password' : '';
-    const command = form.options.includes('--plain')
-      ? writeAnsweredPlainMigration('bash migrate.sh')
+    const command = this.isPlain
+      ? answeredPlainMigration
       : `bash migrate.sh --yes --password-file password ${device} ${form.usesMainCommand ? '--peer lb2' : ''}`;
     return this.runScript('lb1', `cd ${nodeOutputDirectory}\n${command}`);
   }
@@ -176,7 +178,7 @@ export class Pair {
 
   /** Runs the copy of a script that the migration has stored on a node. */
   runStoredScript(node: string, name: 'check.sh' | 'rollback.sh'): Promise<CommandResult> {
-    return this.form.options.includes('--plain')
+    return this.isPlain
       ? this.runScript(node, `bash "$(ls -t /var/lib/kp2pcm/*/${name} | head -n 1)"`)
       : this.runScript(node, `bash /var/lib/kp2pcm/cluster/scripts/${name} --yes`);
   }

@@ -1,14 +1,13 @@
 // One round of the gate: a migration, the events, a rollback and a second migration.
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
-import { copyOutputToNode } from '../harness/bundle.ts';
+import { copyOutputToNode, requireExitStatus } from '../harness/bundle.ts';
 import { LiveCluster, pause } from '../harness/live-cluster.ts';
-import { requireExitStatus } from '../harness/plain-scripts.ts';
 import type { RequestCounts } from '../harness/web-servers.ts';
 import { printLine } from '../prove/watch.ts';
 import { refuseRollbackAfterDrift } from './drifted-configuration.ts';
 import { brokenService } from './event.ts';
 import { events } from './events.ts';
-import { type Form, getPeer, listMachines, listNodes } from './forms.ts';
+import { adaptFormToRelease, type Form, getPeer, listMachines, listNodes } from './forms.ts';
 import { getActiveNode, judgeServer, patienceMs } from './judge.ts';
 import { listLeakedPasswords } from './leaked-passwords.ts';
 import { countRequestsDuring, describeGaps } from './lost-requests.ts';
@@ -16,7 +15,7 @@ import { Pair } from './pair.ts';
 import { playEvent, waitForCheckScript, waitForRecovery, waitUntilFaultless } from './play-event.ts';
 import { translateForm } from './scripts.ts';
 import { delayKeepalived, listLeftStateFiles, parseEventStep, playSteps } from './steps.ts';
-import { isPlain, prepareUpdate, rollBackWithArchivedScript } from './update-steps.ts';
+import { prepareUpdate, rollBackWithArchivedScript } from './update-steps.ts';
 
 /** The witness keeps Keepalived. */
 interface Pairs {
@@ -91,7 +90,7 @@ async function playStep(step: string, pairs: Pairs, release?: string): Promise<s
   const { witness, tested } = pairs;
   if (step === 'update') await copyOutputToNode(tested.cluster, 'lb1', translateForm(tested.form));
   if (step === 'regenerate') await prepareUpdate(tested, release);
-  if (step === 'regenerate' && isPlain(tested.form)) return [];
+  if (step === 'update' || step === 'regenerate') tested.isPlain = false;
   if (['migrate', 'update', 'regenerate'].includes(step)) return migrate(pairs);
   if (step === 'archived-rollback')
     return rollBackWithArchivedScript(tested, async (run) => [
@@ -111,12 +110,13 @@ async function playStep(step: string, pairs: Pairs, release?: string): Promise<s
 export async function playRound(form: Form, steps: readonly string[], release?: string): Promise<string[]> {
   const name = process.env['KP2PCM_CLUSTER'] ?? `gate-${process.pid}`;
   const nodes = listNodes(form);
-  const files = translateForm(form, release);
+  const files = translateForm(adaptFormToRelease(form, release), release);
   const clusters = await Promise.all([
     LiveCluster.boot(`${name}-k`, nodes),
     LiveCluster.boot(name, listMachines(form)),
   ]);
   const [witness, tested] = [new Pair(clusters[0], form), new Pair(clusters[1], form)];
+  tested.isPlain = Boolean(release && form.wasPlain);
   try {
     await witness.runOnAll('systemctl disable --now pacemaker corosync pcsd pcsd-ruby');
     await Promise.all([witness.startKeepalived(), tested.startKeepalived()]);

@@ -73,3 +73,9 @@ export async function runScriptOrThrow(
   if (status !== 0) throw new Error(`${script} ${options} ended with ${status}:\n${stdout}`);
   return stdout;
 }
+
+/** Returns the output of a finished script. Throws if its exit status is not the expected one. */
+export function requireExitStatus(expected: number, { status, stdout }: CommandResult): string {
+  if (status !== expected) throw new Error(`The script ended with ${status}, not ${expected}:\n${stdout}`);
+  return stdout;
+}

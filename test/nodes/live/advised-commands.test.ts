@@ -6,7 +6,7 @@ import { forms } from '../gate/forms.ts';
 import { judgeServer } from '../gate/judge.ts';
 import { bootMigratedPair, listLastingFaults } from '../gate/migrated-pair.ts';
 import type { Pair } from '../gate/pair.ts';
-import { requireExitStatus } from '../harness/plain-scripts.ts';
+import { requireExitStatus } from '../harness/bundle.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 
 const vip = 'vip-192.0.2.50';
@@ -36,11 +36,7 @@ const faultsOfForm: Record<string, [RegExp, string][]> = {
     [/no longer mandatory/, `cibadmin --modify -X '<rule id="WEB-interface-eth1-rule" score="-5"/>'`],
     [/has interface=lo/, 'pcs resource update interface-eth1 interface=lo'],
   ],
-  // Both kinds of check.sh have the same code for changes with pcs.
-  plain: [
-    [/lb2 is on standby/, 'pcs node standby lb2'],
-    [/Pacemaker does not run on this machine/, 'pcs cluster stop --force'],
-    [/without its own address/, 'systemctl stop kp2pcm-own-address'],
+  'two-links': [
     [/the constraint .* is missing/, 'pcs constraint delete VI_1-check-check_web'],
     [/the preference of VI_1/, 'pcs constraint delete location-VI_1-lb2-1100'],
     [/the scores of VI_1 were changed/, 'pcs resource meta VI_1 resource-stickiness=500'],
@@ -53,7 +49,7 @@ const faultsOfForm: Record<string, [RegExp, string][]> = {
 
 const patience = { timeout: 60_000, interval: 1000 };
 
-describe.skipIf(!canRunClusterTests()).each(['quorum', 'plain'])(
+describe.skipIf(!canRunClusterTests()).each(['quorum', 'two-links'])(
   'the advice of check.sh in the form %s',
   (name) => {
     let pair: Pair;

@@ -1,4 +1,4 @@
-// KP2PCM_FORM=fast or plain selects other scripts. KP2PCM_RELEASE=CHECKOUT migrates with another built release.
+// KP2PCM_FORM=fast selects the fast profile. KP2PCM_RELEASE=CHECKOUT migrates with another built release.
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import {
   rebootNodes,
@@ -10,11 +10,11 @@ import {
   copyOutputToNode,
   generateOutputFiles,
   nodeOutputDirectory,
+  requireExitStatus,
   runScriptInDirectory,
 } from '../harness/bundle.ts';
 import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
-import { requireExitStatus, runPlainMigration, runPlainScript } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 import {
@@ -29,16 +29,13 @@ import {
 } from './booting-pair.ts';
 
 const form = process.env['KP2PCM_FORM'] ?? 'standard';
-const options = { plain: form === 'plain', agents: form === 'fast' ? 'fast' : 'standard' } as const;
+const options = { agents: form === 'fast' ? 'fast' : 'standard' } as const;
 /** A node that is alone would start the VIP well within this time. */
 const watchMs = 20_000;
 
 let cluster: LiveCluster;
 
-const migrate = () =>
-  options.plain
-    ? runPlainMigration(cluster)
-    : runScriptInDirectory(cluster, 'lb1', nodeOutputDirectory, 'migrate.sh');
+const migrate = () => runScriptInDirectory(cluster, 'lb1', nodeOutputDirectory, 'migrate.sh');
 const check = () => cluster.tryRun('lb1', `bash ${nodeOutputDirectory}/check.sh 2>&1`);
 
 async function expectVipToStayDuring(label: string, run: () => Promise<unknown>): Promise<void> {
@@ -116,14 +113,14 @@ describe.skipIf(!canRunClusterTests())(`a pair with network managers and the ${f
     for (const node of pair) await selectNetworkManager(cluster, node, 'NetworkManager');
     await rebootNodes(cluster, pair);
     await waitUntilPairIsWhole(cluster);
-    await uploadScripts(cluster, options, options.plain ? ['--plain'] : ['--agents', options.agents]);
+    await uploadScripts(cluster, options, ['--agents', options.agents]);
   });
   afterEach(({ task }) => (task.result?.state === 'fail' ? recoverPair(cluster) : undefined));
   afterAll(() => cluster?.destroy());
 
   describe.runIf(form === 'standard')('under Keepalived', testEvents);
 
-  it.skipIf(options.plain)('serves the VIP after a refused cutover and a reboot', async () => {
+  it('serves the VIP after a refused cutover and a reboot', async () => {
     const slow = '#!/bin/sh\n[ "$2" != --signal=SIGSTOP ] || sleep 15\nexec /bin/systemctl "$@"\n';
     await cluster.writeFile('lb2', '/usr/local/sbin/systemctl', slow, '755');
     const refused = await migrate();
@@ -180,7 +177,7 @@ describe.skipIf(!canRunClusterTests())(`a pair with network managers and the ${f
       await waitUntilPairIsWhole(cluster);
     });
 
-    it.skipIf(options.plain)('gets an empty or outdated drop-in repaired, without downtime', async () => {
+    it('gets an empty or outdated drop-in repaired, without downtime', async () => {
       await copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, pair, options));
       if (!otherRelease) await cluster.run('lb2', ': >/etc/systemd/system/corosync.service.d/kp2pcm.conf');
       expect(requireExitStatus(1, await check())).toContain('lb2 would not wait for its address');
@@ -198,10 +195,8 @@ describe.skipIf(!canRunClusterTests())(`a pair with network managers and the ${f
     });
 
     it('is rolled back without downtime, and keeps neither the service nor its files', async () => {
-      const rollback = `${nodeOutputDirectory}/rollback.sh${options.plain ? '' : ' --yes'}`;
-      await expectVipToStayDuring('rollback', async () =>
-        requireExitStatus(0, await runPlainScript(cluster, 'lb1', rollback)),
-      );
+      const rollBack = () => runScriptInDirectory(cluster, 'lb1', nodeOutputDirectory, 'rollback.sh');
+      await expectVipToStayDuring('rollback', async () => requireExitStatus(0, await rollBack()));
       const traces = `find /etc /usr/local -name '*kp2pcm*' ! -path '/etc/ssh/*'; systemctl list-units --no-legend 'kp2pcm-own*'`;
       for (const node of pair) expect(await cluster.run(node, traces)).toBe('');
     });

@@ -46,6 +46,12 @@ describe.skipIf(!canRunClusterTests())('when kp2pcm run loses its connection', (
     return cluster?.destroy();
   });
 
+  async function extractArchive(name: string, directory: string): Promise<void> {
+    const archive = fileURLToPath(new URL(name, import.meta.url));
+    mkdirSync(workstation.path(directory));
+    await runCommandOrThrow(['tar', '-C', workstation.path(directory), '-xzf', archive]);
+  }
+
   const expectUndisturbedVips = (label: string, run: () => Promise<unknown>) =>
     expectNoInterruptionDuring(cluster, label, run, expectedPings, [proxyPort]);
 
@@ -126,9 +132,7 @@ describe.skipIf(!canRunClusterTests())('when kp2pcm run loses its connection', (
   });
 
   it('with the scripts of 0.6.0, rollback.sh comes back to the workstation, and the same command completes it', async () => {
-    const archive = fileURLToPath(new URL('archived/0.6.0-company.tar.gz', import.meta.url));
-    mkdirSync(workstation.path('archive'));
-    await runCommandOrThrow(['tar', '-C', workstation.path('archive'), '-xzf', archive]);
+    await extractArchive('archived/0.6.0-company.tar.gz', 'archive');
     const archived = workstation.read('archive/rollback.sh');
     rmSync(workstation.path('archive/rollback.sh'));
     await expectUndisturbedVips('0.6.0', async () => {
@@ -141,17 +145,12 @@ describe.skipIf(!canRunClusterTests())('when kp2pcm run loses its connection', (
     await expectKeepalivedToRunAgain(cluster);
   });
 
-  it('with the plain scripts, which come from masked copies, the same command resumes them', async () => {
-    await cluster.runOnAll(
-      "echo '# password=k7Rw2pXq' >>/etc/keepalived/keepalived.conf; systemctl reload keepalived",
-    );
-    await workstation.kp2pcm('collect', '--mask-secrets', ...workstation.logins);
-    expect(workstation.read('web-1/etc/keepalived/keepalived.conf')).toContain('password=KP2PCM_MASKED');
-    await workstation.kp2pcm('--plain', '--manage-services', '-o', 'plain', ...workstation.aliases);
+  it('with the plain scripts of 1.0.0, the same command resumes them', async () => {
+    await extractArchive('archived/1.0.0-company-plain.tar.gz', 'plain');
     const plainMigrate = ['run', 'plain/migrate.sh'];
     await expectUndisturbedVips('plain migrate.sh', async () => {
       await breakAt(plainMigrate, matchOutput('Create the cluster'));
-      // A full script would have stopped after this time.
+      // Any other script would have stopped after this time.
       await pause(20_000);
       await breakAt(plainMigrate, goSignal, { skip: 1 });
       expect((await workstation.kp2pcm(...plainMigrate)).stderr).toContain('Resuming the interrupted run');

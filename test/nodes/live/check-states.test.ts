@@ -1,10 +1,10 @@
 // One pair goes through the same events with Keepalived and with Pacemaker: a slow run of a check, and a switchover of
-// a database. KP2PCM_FORM=fast or KP2PCM_FORM=plain selects other scripts than those of the default profile.
+// a database. KP2PCM_FORM=fast selects the fast profile.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
 import { parseCompanion } from '../../companion/companion-of.ts';
 import { planNodes } from '../../memory-tree.ts';
-import { copyOutputToNode, nodeOutputDirectory, runScript } from '../harness/bundle.ts';
+import { copyOutputToNode, requireExitStatus, runScript } from '../harness/bundle.ts';
 import {
   buildConfigBlock,
   renderKeepalivedConf,
@@ -12,7 +12,6 @@ import {
   waitForVipsOnNodes,
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
-import { requireExitStatus, runPlainMigration, runPlainScript } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
@@ -58,15 +57,11 @@ describe.skipIf(!canRunClusterTests())(`in a database pair with role checks (${f
     const { plan } = planNodes(texts, {
       agents: form === 'fast' ? 'fast' : 'standard',
       companion: parseCompanion(yaml),
-      ...(form === 'plain' && { plain: true }),
     });
     await copyOutputToNode(cluster, 'lb1', emitArtefacts(plan));
   }
 
-  const runGeneratedScript = (name: string, options = '') =>
-    form === 'plain'
-      ? runPlainScript(cluster, 'lb1', `${nodeOutputDirectory}/${name}`)
-      : runScript(cluster, 'lb1', name, options);
+  const runGeneratedScript = (name: string, options = '') => runScript(cluster, 'lb1', name, options);
 
   /** Returns the notify calls of each node since the last time, in alphabetical order. */
   const takeNotifyCalls = (order = nodes) =>
@@ -161,7 +156,7 @@ describe.skipIf(!canRunClusterTests())(`in a database pair with role checks (${f
     ]);
   });
 
-  it.skipIf(form === 'plain')('preflight suggests succeeds-on for checks that fail on one node', async () => {
+  it('preflight suggests succeeds-on for checks that fail on one node', async () => {
     await uploadScripts('');
     const output = requireExitStatus(0, await runScript(cluster, 'lb1', 'migrate.sh', '--step preflight'));
     expect(output).toMatch(
@@ -175,9 +170,7 @@ describe.skipIf(!canRunClusterTests())(`in a database pair with role checks (${f
     const afterKeepalived = 'while pidof keepalived; do sleep 0.2; done; touch /run/slow-once';
     await cluster.runOnAll(`systemd-run --quiet sh -c '${afterKeepalived}'`);
     await expectNoDowntime('migration with a slow run', 'lb1', 'lb2', async () => {
-      const result = await (form === 'plain'
-        ? runPlainMigration(cluster)
-        : runScript(cluster, 'lb1', 'migrate.sh'));
+      const result = await runGeneratedScript('migrate.sh');
       expect(requireExitStatus(0, result)).not.toContain('succeeds-on');
     });
     expect(await takeNotifyCalls()).toEqual([[], []]);

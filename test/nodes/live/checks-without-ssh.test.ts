@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { emitArtefacts } from '../../../src/emit/artefacts.ts';
-import { getStateDirectoryPath } from '../../../src/emit/plain/scripts.ts';
 import { planNodes } from '../../memory-tree.ts';
-import { copyOutputToNode, runScriptInDirectory } from '../harness/bundle.ts';
+import { copyOutputToNode, requireExitStatus, runScriptInDirectory } from '../harness/bundle.ts';
 import { setUpCompanyNodes } from '../harness/company-nodes.ts';
 import {
   buildConfigBlock,
@@ -12,12 +11,6 @@ import {
   waitForVipOnNode,
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import {
-  requireExitStatus,
-  runPlainMigration,
-  runPlainScript,
-  uploadPlainScripts,
-} from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 
 const vip = '192.0.2.50';
@@ -40,9 +33,9 @@ const buildSetup =
     };
   };
 
-function translate(nodes: readonly string[], plain: boolean) {
+function translate(nodes: readonly string[]) {
   const texts = nodes.map((node) => [node, renderKeepalivedConf(buildSetup(nodes), node)]);
-  return planNodes(Object.fromEntries(texts), { plain }).plan;
+  return planNodes(Object.fromEntries(texts)).plan;
 }
 
 /** Lets root on lb1 log in to all nodes while the action runs. */
@@ -84,7 +77,7 @@ describe.skipIf(!canRunClusterTests())('three nodes behind firewalls, without ss
     cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
     await setUpCompanyNodes(cluster);
     await startKeepalived(cluster, buildSetup(nodes));
-    await copyOutputToNode(cluster, 'lb1', emitArtefacts(translate(nodes, false)), directory);
+    await copyOutputToNode(cluster, 'lb1', emitArtefacts(translate(nodes)), directory);
   });
   afterAll(() => cluster?.destroy());
 
@@ -171,48 +164,5 @@ describe.skipIf(!canRunClusterTests())('three nodes behind firewalls, without ss
   it('are rolled back quietly', () =>
     withRootLogin(cluster, async () => {
       expectQuiet(requireExitStatus(0, await runScriptInDirectory(cluster, 'lb1', directory, 'rollback.sh')));
-    }));
-});
-
-describe.skipIf(!canRunClusterTests())('such a pair with the scripts of --plain', () => {
-  const nodes = ['lb1', 'lb2'];
-  const plan = translate(nodes, true);
-  let cluster: LiveCluster;
-
-  beforeAll(async () => {
-    cluster = await LiveCluster.boot(`test-${process.pid}`, nodes);
-    await setUpCompanyNodes(cluster, { keepsPacemaker: true });
-    await startKeepalived(cluster, buildSetup(nodes));
-    await uploadPlainScripts(cluster, plan, 'directory');
-  });
-  afterAll(() => cluster?.destroy());
-
-  const runStored = (node: string, name: string) =>
-    runPlainScript(cluster, node, `${getStateDirectoryPath(plan)}/${name}`);
-
-  it('is told of the closed port, and is migrated quietly once the firewall is open', () =>
-    withRootLogin(cluster, async () => {
-      const refusal = requireExitStatus(1, await runPlainMigration(cluster));
-      expect(refusal).toContain('lb2 cannot reach tcp port 2224 of lb1.');
-      await cluster.runOnAll(
-        "nft 'add rule inet filter input tcp dport 2224 accept; add rule inet filter input udp dport 5404-5412 accept'",
-      );
-      expectQuiet(requireExitStatus(0, await runPlainMigration(cluster)));
-    }));
-
-  it('passes check.sh on both nodes, but not while the VIP is down', async () => {
-    for (const node of nodes) expectQuiet(requireExitStatus(0, await runStored(node, 'check.sh')));
-    await cluster.runOnAll('touch /run/bad');
-    for (const node of nodes)
-      await expect
-        .poll(async () => (await runStored(node, 'check.sh')).stdout, { timeout: 90_000 })
-        .toMatch(/NOT OK: 192\.0\.2\.50 was not found.*chk_app is not healthy on any node/s);
-    await cluster.runOnAll('rm /run/bad');
-    await waitForVipOnNode(cluster, vip, 'lb1');
-  });
-
-  it('is rolled back quietly', () =>
-    withRootLogin(cluster, async () => {
-      expectQuiet(requireExitStatus(0, await runStored('lb1', 'rollback.sh')));
     }));
 });

@@ -1,15 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { getStateDirectoryPath } from '../../../src/emit/plain/scripts.ts';
-import { planNodes } from '../../memory-tree.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptOrThrow } from '../harness/bundle.ts';
-import { renderKeepalivedConf, type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
+import { type Setup, startKeepalived } from '../harness/keepalived-nodes.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import {
-  requireExitStatus,
-  runPlainMigration,
-  runPlainScript,
-  uploadPlainScripts,
-} from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary } from '../harness/watched.ts';
 import { installWebServer } from '../harness/web-servers.ts';
@@ -67,24 +59,11 @@ describe.skipIf(!canRunClusterTests()).each([
       expect((await cluster.run('lb1', dump)).match(/(?<=Advert interval = )\d+/g)).toEqual(['1', '1000']);
     }
 
-    it('loses no request with the plain scripts', async () => {
-      const texts = Object.fromEntries(nodes.map((node) => [node, renderKeepalivedConf(setup, node)]));
-      const { plan } = planNodes(texts, { plain: true });
-      await uploadPlainScripts(cluster, plan, 'directory');
-      await expectNoLossDuring('plain scripts', async () => {
-        requireExitStatus(0, await runPlainMigration(cluster));
-        requireExitStatus(
-          0,
-          await runPlainScript(cluster, 'lb2', `${getStateDirectoryPath(plan)}/rollback.sh`),
-        );
-      });
-    });
-
-    it('loses no request with the full scripts, although an earlier rollback has left a state file and a standby', async () => {
+    it('loses no request, although an earlier rollback has left a state file and a standby', async () => {
       for (const node of nodes) await copyOutputToNode(cluster, node, generateOutputFiles(setup, nodes));
       if (lines.length > 0)
         await cluster.writeFile('lb2', '/run/resource-agents/notify-release-VI_1.state', 'started\n');
-      await expectNoLossDuring('full scripts', async () => {
+      await expectNoLossDuring('migration and rollback', async () => {
         await runScriptOrThrow(
           cluster,
           'lb1',

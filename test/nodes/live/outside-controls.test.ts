@@ -3,7 +3,7 @@ import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import { translate } from '../../../src/pipeline/run-stages.ts';
 import { createMemoryTree } from '../../memory-tree.ts';
 import { readAdvisedCheck } from '../../obstacles/advised-check.ts';
-import { copyOutputToNode, runScript, runScriptOrThrow } from '../harness/bundle.ts';
+import { copyOutputToNode, requireExitStatus, runScript, runScriptOrThrow } from '../harness/bundle.ts';
 import {
   buildConfigBlock,
   renderKeepalivedConf,
@@ -12,7 +12,6 @@ import {
   waitForVipsOnNodes,
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
-import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 
 const vip = '192.0.2.50';

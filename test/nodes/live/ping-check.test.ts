@@ -4,10 +4,9 @@ import { type Form, forms, web } from '../gate/forms.ts';
 import { bootMigratedPair, listLastingFaults } from '../gate/migrated-pair.ts';
 import type { Pair } from '../gate/pair.ts';
 import { translateForm } from '../gate/scripts.ts';
-import { copyOutputToNode } from '../harness/bundle.ts';
+import { copyOutputToNode, requireExitStatus } from '../harness/bundle.ts';
 import { buildConfigBlock } from '../harness/keepalived-nodes.ts';
 import { pause, waitUntil } from '../harness/live-cluster.ts';
-import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { useTemporaryDirectory } from '../../cli/cli-run.ts';
-import { nodeOutputDirectory } from '../harness/bundle.ts';
+import { nodeOutputDirectory, requireExitStatus } from '../harness/bundle.ts';
 import {
   buildConfigBlock,
   renderKeepalivedConf,
@@ -9,7 +9,6 @@ import {
   waitForVipOnNode,
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
-import { requireExitStatus, runPlainMigration } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 
 const vip = '192.0.2.50';
@@ -65,9 +64,9 @@ describe.skipIf(!canRunClusterTests())('a pair with a `pgrep -f` check', { timeo
       `bash ${nodeOutputDirectory}/migrate.sh --yes --peer lb2 --password-file /root/password 2>&1`,
     );
 
-  async function translate(...options: string[]): Promise<void> {
+  async function translate(): Promise<void> {
     workplace.write({ 'keepalived.conf': renderKeepalivedConf(setup, 'lb1') });
-    await upload((await workplace.kp2pcm([...options, 'keepalived.conf'])).stdout);
+    await upload((await workplace.kp2pcm(['keepalived.conf'])).stdout);
   }
 
   /** Lets a script find an unsafe file on lb2, and runs the command that it advises. */
@@ -111,13 +110,5 @@ describe.skipIf(!canRunClusterTests())('a pair with a `pgrep -f` check', { timeo
       0,
       await cluster.tryRun('lb1', `bash ${nodeOutputDirectory}/rollback.sh --yes --destroy-cluster 2>&1`),
     );
-  });
-
-  it('follows its application after a migration with --plain', async () => {
-    const migratePlainly = () => runPlainMigration(cluster, { names: ['lb1', 'lb2'] });
-    await translate('--plain');
-    await expectRefusalAndRepair(migratePlainly);
-    expect(requireExitStatus(0, await migratePlainly())).not.toContain('fails, but the plan');
-    await expectVipToFollowApplication();
   });
 });

@@ -27,8 +27,8 @@ const cases: Readonly<Record<string, Case>> = {
     lines: 'track_script {\nchk_named\n}',
   },
   'a service that replaces notify scripts': { options: '--manage-services --quick', lines: nginxLines },
-  'plain scripts for three nodes, fencing and a service': {
-    options: '--plain --manage-services --quick',
+  'three nodes, fencing and a service': {
+    options: '--manage-services --quick',
     lines: checkLines,
     priorities: [150, 100, 50],
     yaml: fenceYaml,

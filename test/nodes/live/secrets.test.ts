@@ -1,10 +1,14 @@
 // The checks and the notify script of this pair work only with their passwords.
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
+import {
+  copyOutputToNode,
+  generateOutputFiles,
+  requireExitStatus,
+  runScriptInDirectory,
+} from '../harness/bundle.ts';
 import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
-import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 import { getSetupWithSecrets, passwordStart } from './archived/setup-with-secrets.ts';

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { copyOutputToNode, runScript, runScriptOrThrow } from '../harness/bundle.ts';
+import { copyOutputToNode, requireExitStatus, runScript, runScriptOrThrow } from '../harness/bundle.ts';
 import {
   buildConfigBlock,
   renderKeepalivedConf,
@@ -14,7 +14,6 @@ import {
   waitForVipsOnNodes,
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
-import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 

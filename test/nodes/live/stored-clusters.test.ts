@@ -3,11 +3,14 @@ import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { useTemporaryDirectory } from '../../cli/cli-run.ts';
 import { extractStoredSite, type StoredSite } from '../../earlier-releases/stored/archive.ts';
-import { copyOutputToNode, runScriptInDirectory } from '../harness/bundle.ts';
+import { readManualBlock } from '../data/manual.ts';
+import { copyOutputToNode, requireExitStatus, runScriptInDirectory } from '../harness/bundle.ts';
 import { waitForVipsOnNodes } from '../harness/keepalived-nodes.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
+import { answeredPlainMigration } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
+import { countHttpRequestsDuring, installWebServer } from '../harness/web-servers.ts';
 
 const nodes = ['lb1', 'lb2'];
 const vips = ['192.0.2.50', '192.0.2.51', '2001:db8:77::50'];
@@ -42,7 +45,11 @@ describe.skipIf(!canRunClusterTests())('a cluster', () => {
       await cluster.run(node, 'systemctl enable --now keepalived 2>/dev/null');
     }
     await waitForVipsOnNodes(cluster, new Map(vips.map((vip) => [vip, 'lb1'])));
-    await run('stored', 'migrate.sh');
+    await (site.endsWith('--plain') ? migratePlainly() : run('stored', 'migrate.sh'));
+  }
+
+  async function migratePlainly(): Promise<void> {
+    requireExitStatus(0, await cluster.tryRun('lb1', `cd /root/stored\n${answeredPlainMigration}`));
   }
 
   async function expectNoLostPing(label: string, action: () => Promise<unknown>): Promise<void> {
@@ -69,6 +76,37 @@ describe.skipIf(!canRunClusterTests())('a cluster', () => {
       await run('out', 'migrate.sh');
     });
     await cluster.run('lb1', 'bash /root/out/check.sh 2>&1');
+  }, 900_000);
+
+  it('of 1.0.0 with --plain is updated without a failed request, and its archived rollback.sh works until then', async () => {
+    const { start } = await installWebServer(cluster, 80);
+    await cluster.runOnAll(`${start} >/dev/null 2>&1`);
+    await migrateWithStoredScripts('1.0.0 with --plain');
+    expect(await workplace.kp2pcm(['rehearse', 'stored'])).toMatchObject({
+      exitCode: 3,
+      stderr: expect.stringContaining('kp2pcm regenerate'),
+    });
+    await cluster.run('lb1', 'install -D /root/stored/rollback.sh /root/archive/rollback.sh');
+    const rollBackPlainly = () => cluster.tryRun('lb1', 'bash /root/archive/rollback.sh 2>&1', 'yes\n');
+    const expectKeepalivedToRun = () => cluster.runOnAll('systemctl is-active keepalived');
+
+    const [requests] = await countHttpRequestsDuring(cluster, '192.0.2.50', [80], async () => {
+      requireExitStatus(0, await rollBackPlainly());
+      await expectKeepalivedToRun();
+      await migratePlainly();
+      await expectNoLostPing('update of a plain cluster', () => run('out', 'migrate.sh'));
+      expect(requireExitStatus(1, await rollBackPlainly())).toContain('/cluster/scripts/rollback.sh');
+      await cluster.run('lb1', 'bash /root/out/check.sh 2>&1');
+
+      // The backup is still the one that the plain script has made.
+      const { planId } = JSON.parse(readFileSync(workplace.path('stored', 'plan.json'), 'utf8'));
+      const restore = readManualBlock('rollback.md', 'Restore keepalived.conf', 'sh', 1);
+      await cluster.run('lb2', `rm /etc/keepalived/keepalived.conf; ${restore.replace('PLAN-ID', planId)}`);
+      await run('out', 'rollback.sh');
+      await expectKeepalivedToRun();
+    });
+    expect(requests?.sent).toBeGreaterThan(0);
+    expect(requests?.failed).toBe(0);
   }, 900_000);
 
   it.each(['list', 'single'] as const)(

@@ -9,10 +9,10 @@ import { canRunClusterTests } from '../harness/require-cluster.ts';
 
 const patience = { timeout: 90_000, interval: 2000 };
 
-it.skipIf(!canRunClusterTests() || chooseDefaultSuite() !== 'bookworm').each(['default', 'plain'])(
-  'check.sh of the form %s names a node that an upgrade has locked out, and its advice restores the failover',
-  async (name) => {
-    const pair = await bootMigratedPair(forms[name]);
+it.skipIf(!canRunClusterTests() || chooseDefaultSuite() !== 'bookworm')(
+  'check.sh names a node that an upgrade has locked out, and its advice restores the failover',
+  async () => {
+    const pair = await bootMigratedPair(forms.default);
     const { cluster } = pair;
     onTestFinished(() => cluster.destroy());
     const reboot = async (node, suite?) => {

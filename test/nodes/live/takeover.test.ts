@@ -1,7 +1,12 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
-import { planNodes } from '../../memory-tree.ts';
-import { copyOutputToNode, generateOutputFiles, runScript, runScriptOrThrow } from '../harness/bundle.ts';
+import {
+  copyOutputToNode,
+  generateOutputFiles,
+  requireExitStatus,
+  runScript,
+  runScriptOrThrow,
+} from '../harness/bundle.ts';
 import {
   buildConfigBlock,
   renderKeepalivedConf,
@@ -10,12 +15,6 @@ import {
   waitForVipsOnPreferredNodes,
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
-import {
-  requireExitStatus,
-  runPlainMigration,
-  runPlainScript,
-  uploadPlainScripts,
-} from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 
 const [vip, ipv6Vip] = ['192.0.2.50', '2001:db8:77::50'];
@@ -58,13 +57,7 @@ describe.skipIf(!canRunClusterTests())('on nodes that differ from what the plan 
   const uploadScripts = (setup: Setups) =>
     copyOutputToNode(cluster, 'lb1', generateOutputFiles(setup, cluster.nodes, standard));
 
-  function uploadPlain(setup: Setups): Promise<void> {
-    const texts = Object.fromEntries(cluster.nodes.map((node) => [node, renderKeepalivedConf(setup, node)]));
-    return uploadPlainScripts(cluster, planNodes(texts, { ...standard, plain: true }).plan, 'directory');
-  }
-
   const runPreflight = () => runScript(cluster, 'lb1', 'migrate.sh', '--step preflight');
-  const runPlainChecks = () => cluster.tryRun('lb1', 'bash /root/migration/migrate.sh 2>&1');
   const doesVipAnswer = async () => (await cluster.tryRun('client', `ping -c 1 -W 2 ${vip}`)).status === 0;
   const listMails = () => cluster.run('lb1', 'journalctl --quiet -t kp2pcm-mail');
 
@@ -108,8 +101,6 @@ describe.skipIf(!canRunClusterTests())('on nodes that differ from what the plan 
     expect(await runScriptOrThrow(cluster, 'lb1', 'rollback.sh')).toMatch(
       /\nKeepalived holds the VIPs, but has 192.0.2.50 on several nodes\.\n$/,
     );
-    await uploadPlain(split);
-    expect(requireExitStatus(1, await runPlainChecks())).toContain('Keepalived has a split brain');
   });
 
   it('migrate.sh stops if a VIP answers in spite of vrrp_strict', async () => {
@@ -124,16 +115,10 @@ describe.skipIf(!canRunClusterTests())('on nodes that differ from what the plan 
     expect(requireExitStatus(1, await runPreflight())).toContain(
       `does so now: ${vip} on lb1, ${ipv6Vip} on lb1.`,
     );
-    await uploadPlain(strict);
-    expect(requireExitStatus(1, await runPlainChecks())).toContain('Its clients would be cut off.');
     await cluster.run('lb1', 'nft -f /root/rules');
   });
 
   it('migrate.sh stops if keepalived.conf has changed since the translation', async () => {
-    await uploadPlain(open);
-    expect(requireExitStatus(1, await runPlainChecks())).toMatch(
-      /^lb2: .*:\d+ has: global_defs > vrrp_strict$/m,
-    );
     await uploadScripts(open);
     expect(requireExitStatus(1, await runPreflight())).toMatch(/:\d+ has: global_defs > vrrp_strict$/m);
   });
@@ -168,17 +153,6 @@ describe.skipIf(!canRunClusterTests())('on nodes that differ from what the plan 
   it('new IPv6 clients get answers during a rollback, and the IPv6 settings are restored', async () => {
     const settings = await readIpv6Settings();
     const rollBack = () => runScriptOrThrow(cluster, 'lb1', 'rollback.sh', '--destroy-cluster');
-    expect(await countPingsLostByNewClients(rollBack)).toBe(0);
-    expect(await readIpv6Settings()).toBe(settings);
-  });
-
-  it('the plain scripts also send no mail, answer new IPv6 clients during a rollback and restore the settings', async () => {
-    const [settings, mails] = [await readIpv6Settings(), await listMails()];
-    await uploadPlain(open);
-    requireExitStatus(0, await runPlainMigration(cluster));
-    expect(await listMails()).toBe(mails);
-    const rollBack = async () =>
-      requireExitStatus(0, await runPlainScript(cluster, 'lb1', '/root/migration/rollback.sh'));
     expect(await countPingsLostByNewClients(rollBack)).toBe(0);
     expect(await readIpv6Settings()).toBe(settings);
   });

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { useTemporaryDirectory } from '../../cli/cli-run.ts';
+import { requireExitStatus } from '../harness/bundle.ts';
 import {
   renderKeepalivedConf,
   type Setup,
@@ -7,7 +8,6 @@ import {
   waitForVipsOnNodes,
 } from '../harness/keepalived-nodes.ts';
 import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
-import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { canRunClusterTests } from '../harness/require-cluster.ts';
 import { buildNoLossSummary, pingDuring, summarizePings } from '../harness/watched.ts';
 
@@ -46,9 +46,9 @@ describe.skipIf(!canRunClusterTests())('a pair whose node names belong to a mana
   });
   afterAll(() => cluster?.destroy());
 
-  async function translate(yaml: string, options: readonly string[] = []): Promise<void> {
+  async function translate(yaml: string): Promise<void> {
     workplace.write({ 'keepalived.conf': renderKeepalivedConf(setup, 'lb1'), 'kp2pcm.yaml': yaml });
-    const { stdout, stderr } = await workplace.kp2pcm([...options, 'keepalived.conf']);
+    const { stdout, stderr } = await workplace.kp2pcm(['keepalived.conf']);
     expect(stdout, stderr).not.toBe('');
     await cluster.writeFile('lb1', '/root/migrate.sh', stdout);
   }
@@ -74,19 +74,16 @@ describe.skipIf(!canRunClusterTests())('a pair whose node names belong to a mana
     expect([holders, pings.map(summarizePings)]).toEqual([['lb1'], [buildNoLossSummary(vip, 'lb1')]]);
   }
 
-  it.each([
-    ['plain', ['--plain'], 'migrate.sh lb1 lb2'],
-    ['full', [], migrate],
-  ])('stops the %s migrate.sh, which hides the banner but no error of ssh', async (_, options, command) => {
-    await translate('{}', options);
-    const output = await runScript(1, command);
+  it('stops migrate.sh, which hides the banner but no error of ssh', async () => {
+    await translate('{}');
+    const output = await runScript(1, migrate);
     printedYaml = findYaml(output);
     expect(printedYaml).toMatch(/node1.*"192.0.2.1".*\n.*node2.*"192.0.2.2"/);
     expect(output.match(/DHCP lease/g)).toHaveLength(1);
 
     await cluster.run('lb1', 'rm -f /run/kp2pcm-ssh-*');
     await cluster.run('lb2', 'mv /root/.ssh /root/away');
-    const refused = await runScript(1, command);
+    const refused = await runScript(1, migrate);
     await cluster.run('lb2', 'mv /root/away /root/.ssh');
     expect(refused).toContain('Permission denied');
   });

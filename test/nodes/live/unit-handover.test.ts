@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
 import { copyOutputToNode, generateOutputFiles } from '../harness/bundle.ts';
 import { startKeepalived, waitForVipOnNode } from '../harness/keepalived-nodes.ts';
 import { LiveCluster } from '../harness/live-cluster.ts';
@@ -27,10 +26,8 @@ async function runUnnoticed(commands: string): Promise<void> {
   expect([requests?.failed, await readOnBoth('MainPID')]).toEqual([0, processes]);
 }
 
-const migrate = (directory: string): Promise<void> =>
-  runUnnoticed(`bash /root/${directory}/migrate.sh --yes --password-file /root/new/password`);
-const migratePlainly = (): Promise<void> =>
-  runUnnoticed(`cd /root/plain; set +e\n${writeAnsweredPlainMigration('bash migrate.sh')}`);
+const migrate = (): Promise<void> =>
+  runUnnoticed('bash /root/new/migrate.sh --yes --password-file /root/new/password');
 const rollBack = (options = ''): Promise<void> =>
   runUnnoticed(`bash /var/lib/kp2pcm/cluster/scripts/rollback.sh --yes ${options}`);
 
@@ -45,21 +42,13 @@ describe.skipIf(!canRunClusterTests())(
       await cluster.runOnAll('systemctl daemon-reload; systemctl start nginx');
       await cluster.run('lb1', 'systemctl enable nginx');
       await startKeepalived(cluster, setup);
-      for (const [directory, plain] of [
-        ['new', false],
-        ['plain', true],
-      ] as const)
-        await copyOutputToNode(
-          cluster,
-          'lb1',
-          generateOutputFiles(setup, nodes, { manageServices: true, plain }),
-          `/root/${directory}`,
-        );
+      const files = generateOutputFiles(setup, nodes, { manageServices: true });
+      await copyOutputToNode(cluster, 'lb1', files, '/root/new');
     });
     afterAll(() => cluster?.destroy());
 
-    it('is handed over by the plain migrate.sh', async () => {
-      await migratePlainly();
+    it('keeps running while migrate.sh disables it', async () => {
+      await migrate();
       expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'disabled']);
       expect(await readOnBoth('Before')).toEqual(Array(2).fill(expect.stringContaining('pacemaker.service')));
     });
@@ -74,33 +63,18 @@ describe.skipIf(!canRunClusterTests())(
       expect(await cluster.run('lb1', 'crm_mon --output-as=xml')).not.toContain('<failure ');
     });
 
-    it('is enabled by the plain rollback.sh only where it was enabled before', async () => {
-      await runUnnoticed('echo yes | bash /root/plain/rollback.sh');
-      expect(await readOnBoth('UnitFileState')).toEqual(['enabled', 'disabled']);
-      expect((await readOnBoth('DropInPaths')).join()).not.toMatch(/pacemaker|kp2pcm/);
-    });
-
-    it('keeps running while the full migrate.sh disables it', async () => {
-      await migrate('new');
-      expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'disabled']);
-    });
-
     it('is enabled by the rollback only where it was enabled before', async () => {
       await rollBack();
       expect(await readOnBoth('UnitFileState')).toEqual(['enabled', 'disabled']);
+      expect((await readOnBoth('DropInPaths')).join()).not.toMatch(/pacemaker|kp2pcm/);
     });
 
     it('gets the state that it had before the second migration back, not that of the first', async () => {
       await cluster.run('lb1', 'systemctl disable nginx');
       await cluster.run('lb2', 'systemctl enable nginx');
-      await migrate('new');
+      await migrate();
       await rollBack('--destroy-cluster');
       expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'enabled']);
-    });
-
-    it('is handed over by the plain migrate.sh after a rollback of the full scripts', async () => {
-      await migratePlainly();
-      expect(await readOnBoth('UnitFileState')).toEqual(['disabled', 'disabled']);
     });
   },
 );

@@ -54,7 +54,7 @@ export const setup: Setup = {
       priorities: { lb1: 100, lb2: 150 },
       lines: ['notify /usr/local/bin/tell.sh'],
     },
-    // Keep the priorities far apart. Otherwise the node that starts first in a plain rollback could briefly become MASTER.
+    // Keep the priorities far apart. Otherwise the node that starts first in a rollback could briefly become MASTER.
     { name: 'VI_6', routerId: 53, addresses: ['2001:db8:77::60/64'], priorities: { lb1: 100, lb2: 150 } },
   ],
 };

@@ -17,7 +17,6 @@ import { measureLinks } from './links.ts';
 import { publishedTables, publishResults } from './measured-page.ts';
 import { measureMissingInterface } from './missing-interface.ts';
 import { measureNetworkTypes } from './networks.ts';
-import { plainParts } from './plain.ts';
 import { compareAgentProfiles } from './profiles.ts';
 import { measureQuorumDevice } from './quorum-device.ts';
 import { measureWebServerDowntime } from './services.ts';
@@ -42,7 +41,6 @@ const parts: Readonly<Record<string, readonly Trial[]>> = {
     nodes.length,
     (cluster, report) => measureTopology(cluster, name, report),
   ]),
-  ...plainParts,
   failover: [[3, measureDefaultPacemakerFailover]],
   idle: [[2, compareIdleCpuUsage]],
   links: [[2, measureLinks]],

@@ -1,8 +1,8 @@
 // Plays pairs of faults on two equal pairs at the same time. One keeps Keepalived, and the other is migrated.
 import { parseDurationMs } from '../../../src/plan/detection-time.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
+import { requireExitStatus } from '../harness/bundle.ts';
 import { LiveCluster, pause, waitUntil } from '../harness/live-cluster.ts';
-import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { measureOverlapMs, type Period, readOutages } from '../harness/request-log.ts';
 import { printLine } from '../prove/watch.ts';
 import { drawFaultPairs, type FaultPair, knownPairs, leave, nothing } from './drawn-faults.ts';

@@ -5,8 +5,8 @@ import { estimateDowntimeByEvent } from '../../../src/plan/downtime-by-event.ts'
 import type { FailoverEventName } from '../../../src/plan/failover-events.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { isWithinLimit } from '../../../src/rehearsal/announced-limits.ts';
+import { requireExitStatus } from '../harness/bundle.ts';
 import { LiveCluster, waitUntil } from '../harness/live-cluster.ts';
-import { requireExitStatus } from '../harness/plain-scripts.ts';
 import { EventLog, type EventRow } from '../prove/event-row.ts';
 import { publishResults } from '../prove/measured-page.ts';
 import { printLine } from '../prove/watch.ts';

@@ -2,7 +2,6 @@
 // device. judge.ts has the rule by which it fails.
 //
 //   --managed              Adds --manage-services.
-//   --plain                Uses the plain scripts.
 //   --update               Migrates with KP2PCM_RELEASE, and updates the cluster with these sources.
 //   --busy                 Keeps Pacemaker from throttling itself, and only prints the missed times of the fixed events.
 // KP2PCM_RELEASE=CHECKOUT uses the built command of another release, and KP2PCM_SUITE=trixie selects Debian 13.

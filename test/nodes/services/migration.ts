@@ -1,15 +1,13 @@
-// Translates the files of the nodes with the command, and runs the full or the plain scripts on lb1.
+// Translates the files of the nodes with the command, and runs the scripts on lb1.
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { CommandResult } from '../../../src/cli/nodes/run-command.ts';
-import { writeAnsweredPlainMigration } from '../../../src/cli/rehearse/generated-scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { copyOutputToNode, nodeOutputDirectory, runScript } from '../harness/bundle.ts';
+import { copyOutputToNode, runScript } from '../harness/bundle.ts';
 import type { LiveCluster } from '../harness/live-cluster.ts';
-import { runPlainScript } from '../harness/plain-scripts.ts';
 import type { Variant } from './service-pair.ts';
 
 const getSourcePath = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
@@ -101,11 +99,10 @@ export class Migration {
 
   /** Copies the output of these sources, or of another release, to lb1. */
   async translate(release?: string): Promise<Plan> {
-    const { nodes, isPlain, isManaged } = this.variant;
+    const { nodes, isManaged } = this.variant;
     const options = [
       ...(nodes.length === 2 ? ['--quorum-device', 'lb3'] : []),
       ...(isManaged ? ['--manage-services'] : []),
-      ...(isPlain ? ['--plain'] : []),
     ];
     const files = this.collected.translate(options, release);
     await copyOutputToNode(this.cluster, 'lb1', files);
@@ -113,20 +110,8 @@ export class Migration {
   }
 
   run(script: 'migrate.sh' | 'check.sh' | 'rollback.sh'): Promise<CommandResult> {
-    const { cluster, variant } = this;
-    const hasDevice = variant.nodes.length === 2;
-    if (!variant.isPlain)
-      return runScript(
-        cluster,
-        'lb1',
-        script,
-        script === 'migrate.sh' && hasDevice ? '--device-password-file password' : '',
-      );
-    if (script !== 'migrate.sh') return runPlainScript(cluster, 'lb1', `${nodeOutputDirectory}/${script}`);
-    return cluster.tryRun(
-      'lb1',
-      `cd ${nodeOutputDirectory}\n${writeAnsweredPlainMigration('bash migrate.sh')}`,
-    );
+    const needsPassword = script === 'migrate.sh' && this.variant.nodes.length === 2;
+    return runScript(this.cluster, 'lb1', script, needsPassword ? '--device-password-file password' : '');
   }
 
   remove(): void {

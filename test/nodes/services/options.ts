@@ -6,7 +6,7 @@ const flag = { type: 'boolean', default: false } as const;
 export const { values: options } = parseArgs({
   options: {
     ...{ record: flag, 'without-keepalived': flag, 'three-nodes': flag, nopreempt: flag },
-    ...{ plain: flag, update: flag, busy: flag, only: { type: 'string', default: '' } },
+    ...{ update: flag, busy: flag, only: { type: 'string', default: '' } },
     ...{ managed: flag, 'only-drawn': flag, seed: { type: 'string' }, watch: { type: 'string' } },
     events: { type: 'string', default: '20' },
   },
@@ -21,7 +21,6 @@ const nodes = machines.slice(0, options['three-nodes'] ? 3 : 2);
 export const variant = {
   nodes,
   preempts: !options.nopreempt,
-  isPlain: options.plain,
   isManaged: options.managed,
 };
 export const clusterName = process.env['KP2PCM_CLUSTER'] ?? 'services';

@@ -16,7 +16,6 @@ export interface Variant {
   /** With two nodes, lb3 is the quorum device. */
   readonly nodes: readonly string[];
   readonly preempts: boolean;
-  readonly isPlain: boolean;
   readonly isManaged: boolean;
 }
 

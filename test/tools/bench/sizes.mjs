@@ -13,7 +13,7 @@ const sample = ['lb1.conf', 'lb2.conf'].map((name) =>
 for (const name of ['program.cjs', 'index.js', 'kp2pcm.html'])
   console.log(`${name.padEnd(32)}${Math.round(statSync(join(dirname(program), name)).size / 1000)} kB`);
 
-for (const options of [[], ['--agents=fast'], ['--plain']]) {
+for (const options of [[], ['--agents=fast']]) {
   for (const script of ['migrate', 'rollback', 'check']) {
     const words = [program, ...options, '--emit', script, ...sample];
     const text = execFileSync(process.execPath, words, { encoding: 'utf8', stdio: 'pipe' });

@@ -131,7 +131,7 @@ it('the time for a release leaves out the weekly parts', () => {
 
 it('the checksum of a form disregards the comments that identify the build, and no code', () => {
   const listCode = (text) => text.split('\n').filter((line) => !line.startsWith('#'));
-  for (const { text } of [forms.default, forms.plain].flatMap((form) => translateForm(form))) {
+  for (const { text } of [forms.default, forms['two-links']].flatMap((form) => translateForm(form))) {
     const rest = omitBuildIdentity(text);
     expect(text).toContain(thisBuild.scriptCode);
     expect(rest).not.toContain(thisBuild.scriptCode);

@@ -5,7 +5,6 @@ import { closingLvsSteps } from '../../nodes/gate/lvs/round.ts';
 import { drawSteps } from '../../nodes/gate/play-form.ts';
 import { identifyForm } from '../../nodes/gate/scripts.ts';
 import { closingSteps } from '../../nodes/gate/steps.ts';
-import { isPlain } from '../../nodes/gate/update-steps.ts';
 import { runsInCi } from '../../nodes/live/in-ci.ts';
 import { readProjectFiles, type SourceFile } from '../../project-files.ts';
 import { rounds } from '../sabotage/table.ts';
@@ -67,10 +66,8 @@ function listTestsWithMoreInputs(files: readonly SourceFile[]): string[] {
  * rollback.sh of that release runs, and a new migration precedes the closing steps.
  */
 function addUpdate(form: Form, steps: readonly string[]): string[] {
-  const rollBackAndMigrate = ['archived-rollback', 'migrate'];
-  if (isPlain(form)) return ['regenerate', ...rollBackAndMigrate, ...steps];
   const closing = form.balances ? closingLvsSteps : closingSteps;
-  return ['regenerate', ...steps.slice(0, -closing.length), ...rollBackAndMigrate, ...closing];
+  return ['regenerate', ...steps.slice(0, -closing.length), 'archived-rollback', 'migrate', ...closing];
 }
 
 /** A release plays these forms on Debian 13, with the update. Their rounds on Debian 12 begin as new clusters. */
@@ -145,15 +142,10 @@ function listPartsWithSeed(seed: number): Part[] {
       .map((name) => [`live/${name}`, vitest(`test/nodes/live/${name}.test.ts`)] as const),
     ['live/managed-services', tool('prove:services --managed')],
     ['live/managed-service-faults', tool('prove:services --managed --seed 90210 --watch 30')],
-    ...['check-states', 'boots'].flatMap((name) =>
-      ['fast', 'plain'].map(
-        (form) =>
-          [
-            `live/${name}-${form}`,
-            ['env', `KP2PCM_FORM=${form}`, ...vitest(`test/nodes/live/${name}.test.ts`)],
-          ] as [string, string[]],
-      ),
-    ),
+    ...['check-states', 'boots'].map((name): [string, string[]] => [
+      `live/${name}-fast`,
+      ['env', 'KP2PCM_FORM=fast', ...vitest(`test/nodes/live/${name}.test.ts`)],
+    ]),
     ...['redis', 'postgresql'].flatMap((product) => [
       [`data/${product}/events`, tool(`prove:data ${product} --without-keepalived`)] as const,
       [`data/${product}/sequence`, tool(`prove:data ${product} --seed ${seed} --count 30`)] as const,

@@ -1,10 +1,9 @@
 // One round of the gate with LVS. Keepalived gets the events first, on the same nodes, as the kernel has only one CPU.
 import type { CommandResult } from '../../../../src/cli/nodes/run-command.ts';
-import { copyOutputToNode, nodeOutputDirectory } from '../../harness/bundle.ts';
+import { copyOutputToNode, nodeOutputDirectory, requireExitStatus } from '../../harness/bundle.ts';
 import { measureConnectionsDuring } from '../../harness/connections.ts';
 import { waitForVipOnNode } from '../../harness/keepalived-nodes.ts';
 import { LiveCluster, pause } from '../../harness/live-cluster.ts';
-import { requireExitStatus } from '../../harness/plain-scripts.ts';
 import { isUserModeLinux } from '../../harness/test-programs.ts';
 import { printLine } from '../../prove/watch.ts';
 import { followAdvice } from '../advice.ts';

@@ -1,8 +1,7 @@
 // One round of the gate with a shared disk. It has no witness, because Keepalived would mount the disk twice.
 import type { CommandResult } from '../../../../src/cli/nodes/run-command.ts';
-import { copyOutputToNode } from '../../harness/bundle.ts';
+import { copyOutputToNode, requireExitStatus } from '../../harness/bundle.ts';
 import { LiveCluster, pause } from '../../harness/live-cluster.ts';
-import { requireExitStatus } from '../../harness/plain-scripts.ts';
 import { printLine } from '../../prove/watch.ts';
 import { allTargets, type Target } from '../event.ts';
 import { type Form, getPeer, listNodes, web } from '../forms.ts';
