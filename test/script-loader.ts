@@ -4,10 +4,15 @@ import { join } from 'node:path';
 
 const callOfMain = '\nmain "$@"\n';
 
+/** Lets migrate.sh run although a test has edited its fixed code. */
+export function allowEdits(script: string): string {
+  return script.replace(/\[\[ .* == "\$PARTS_SHA256 {2}-" \]\]/, 'true');
+}
+
 /** Returns a generated script that runs `code` instead of `main`. The code can call all functions and hooks. */
 export function replaceMain(script: string, code: string): string {
   if (!script.endsWith(callOfMain)) throw new Error('the script does not end with the call of main');
-  return `${script.slice(0, -callOfMain.length)}\n${code}\n`;
+  return `${allowEdits(script).slice(0, -callOfMain.length)}\n${code}\n`;
 }
 
 /** Gives `run` the path of a temporary file with the script. `bash -c` cannot take it: an argument has at most 128 KiB. */

@@ -1,5 +1,6 @@
 import { Command, CommanderError, Option } from 'commander';
-import { targetNames, targets } from '../emit/output-files.ts';
+import { libraryName, targetNames, targets } from '../emit/output-files.ts';
+import { getLibrary } from '../emit/scripts/scripts.ts';
 import { version } from '../version.ts';
 import {
   type CommandName,
@@ -91,6 +92,11 @@ export function parseArguments(
     });
   }
   program.optionsGroup('Output:').version(version, '-V, --version', 'print the version');
+  program.option('--library-checksum', `print the SHA-256 checksum of ${libraryName}, for any plan`);
+  program.on('option:library-checksum', () => {
+    text = `${getLibrary().checksum}  ${libraryName}\n`;
+    throw new CommanderError(0, 'kp2pcm.libraryChecksum', text);
+  });
   // Define --help a second time, so that Commander lists it under the heading "Output:", next to --version.
   program.helpOption('-h, --help', 'print this help');
   let problem: string | undefined;

@@ -1,4 +1,5 @@
 import { type BuildIdentity, formatVersionWithChecksum } from '../emit/build-identity.ts';
+import { libraryName } from '../emit/output-files.ts';
 import { joinWithAnd } from '../text/phrases.ts';
 import type { ComparedArtefact, PlanChange } from './compare-plans.ts';
 
@@ -33,6 +34,12 @@ export function describeCodeChanges(
   // beginning when comparing the old script with the new one, because plan changes are reported separately.
   const hasOtherValues = changes.length > 0 || hasOtherChecksums;
   const selectComparedCode = hasOtherValues ? extractCodeSharedByAllPlans : removeCodesOfRisks;
+  const hasOtherCode = ({ name, before, after }: ScriptPair): boolean => {
+    const [old, now] = [before, after].map((text) =>
+      removeComments(name === libraryName ? text : selectComparedCode(text)),
+    );
+    return old !== now;
+  };
   // One build of kp2pcm has only one text for each part of a script. A changed plan merely selects other parts.
   const isOneBuild = after.build?.scriptCode !== undefined && isSameKp2pcmBuild(before.build, after.build);
   const editedPaths = [...(before.edited ?? []), ...(after.edited ?? [])];
@@ -42,12 +49,7 @@ export function describeCodeChanges(
     !editedPaths.some((path) => path.endsWith(script.name)) &&
     [script.before, script.after].every((text) => extractCodeSharedByAllPlans(text) !== '');
   const changed = scripts
-    .filter(
-      (script) =>
-        !followsFromPlan(script) &&
-        removeComments(selectComparedCode(script.before)) !==
-          removeComments(selectComparedCode(script.after)),
-    )
+    .filter((script) => !followsFromPlan(script) && hasOtherCode(script))
     .map(({ name }) => name);
   const agents = changes.flatMap((change) => findChangedAgent(change) ?? []);
   return [
@@ -66,15 +68,17 @@ export function findChangedAgent({ area, kind, name }: PlanChange): string | und
   return /\/(?:resource\.d\/kp2pcm\/|alerts\/kp2pcm-)([^/]+)$/.exec(name)?.[1];
 }
 
+const hasPartsOfMigration = (name: string): boolean => name === 'migrate.sh' || name === libraryName;
+
 /** Returns the program of kp2pcm-own-address.service. It is no file of the plan, because it is the same for all plans. */
 export function findOwnAddressProgram({ artefacts }: WrittenFiles): string | undefined {
-  const script = artefacts.find(({ name }) => name === 'migrate.sh')?.text ?? '';
+  const script = artefacts.flatMap(({ name, text }) => (hasPartsOfMigration(name) ? text : [])).join('');
   const program = /^print_own_address_program\(\) \{$.*?^END_OF_PROGRAM$/ms.exec(script)?.[0];
   return program && removeComments(program);
 }
 
 function describeOwnAddressService(before: WrittenFiles, after: WrittenFiles): string[] {
-  if (!findChangedScripts(before, after).some(({ name }) => name === 'migrate.sh')) return [];
+  if (!findChangedScripts(before, after).some(({ name }) => hasPartsOfMigration(name))) return [];
   const [old, program] = [before, after].map(findOwnAddressProgram);
   if (old === program) return [];
   const service = 'kp2pcm-own-address.service, which runs as root on every node';
@@ -108,17 +112,17 @@ function findChangedScripts(before: WrittenFiles, after: WrittenFiles): ScriptPa
 }
 
 /**
- * Returns the code of a generated script from the comment "Below this line nothing depends on the plan" to the end.
- * Returns an empty string if the script has no such comment.
+ * Returns the code of a generated script from its steps to the end, without the lines that only identify its parts. A
+ * script without steps on its page begins at the comment "Below this line". Returns '' if that is missing too.
  */
 function extractCodeSharedByAllPlans(script: string): string {
-  const start = script.search(/^# Below this line nothing depends on the plan/m);
-  return start < 0 ? '' : script.slice(start);
+  const start = script.search(/^(?:run_preflight_step\(\)|main\(\)|# Below this line nothing depends on the plan)/m);
+  return start < 0 ? '' : script.slice(start).replace(/^(?:\w+_SHA256=.*|USES=\([^)]*\))\n/gm, '');
 }
 
 /** A changed risk is reported with the verdict. */
 function removeCodesOfRisks(script: string): string {
-  return script.replace(/^(?:OPEN|ACCEPTED)_RISKS=.*\n/gm, '');
+  return script.replace(/^(?:OPEN_RISKS|ACCEPTED_RISKS|VERDICT_AGAINST)=.*\n/gm, '');
 }
 
 /** Removes empty lines and comment lines from a script. The `#!` line is kept. */

@@ -11,11 +11,15 @@ const firstLines = head + expand('MIGRATION.md', 'migrate.sh');
 const otherScripts = ['backup.sh', 'rollback.sh', 'check.sh'];
 const records = collapse('plan.json', 'kp2pcm.sha256');
 const withPlainScripts = firstLines + expand(...otherScripts) + records;
+const withPlanPage = `${head}${expand('MIGRATION.md')}${collapse('migrate.sh', ...otherScripts)}${records}/migrate-plan.txt text eol=lf linguist-language=Shell gitlab-language=shell\n`;
 
 /** The texts of .gitattributes that earlier releases wrote. kp2pcm replaces a file with one of these texts. */
 export const earlierGitAttributes: readonly string[] = [
   // 0.3.0 to 0.5.0
   firstLines + collapse(...otherScripts) + records,
+  // Up to 1.0.0
+  withPlanPage,
+  withPlanPage + collapse('RUNBOOK.md'),
   // With --plain, up to 1.0.0
   withPlainScripts,
   withPlainScripts + collapse('RUNBOOK.md'),

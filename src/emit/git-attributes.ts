@@ -1,5 +1,4 @@
-import { runbookName, scriptNames } from './output-files.ts';
-import { planPageName } from './scripts/plan-page.ts';
+import { libraryName, runbookName, scriptNames } from './output-files.ts';
 
 export const gitAttributesName = '.gitattributes';
 
@@ -13,12 +12,14 @@ const head = `# Written by kp2pcm. If you change this file, kp2pcm leaves it alo
  * @param hasOwnRunbook True if RUNBOOK.md is the user's file, which a diff must not collapse.
  */
 export function renderGitAttributes(hasOwnRunbook = false): string {
-  // Reviewers read the first page of migrate.sh in a file of its own.
+  const reviewed = ['MIGRATION.md', 'migrate.sh'];
+  const others = [...scriptNames, libraryName, 'plan.json', 'kp2pcm.sha256'].filter(
+    (name) => !reviewed.includes(name),
+  );
   return [
     head,
-    '/MIGRATION.md text eol=lf\n',
-    ...[...scriptNames, 'plan.json', 'kp2pcm.sha256'].map(markAsGenerated),
-    `/${planPageName} text eol=lf linguist-language=Shell gitlab-language=shell\n`,
+    ...reviewed.map((name) => `/${name} text eol=lf\n`),
+    ...others.map(markAsGenerated),
     hasOwnRunbook ? '' : markAsGenerated(runbookName),
   ].join('');
 }

@@ -6,12 +6,22 @@ export const runbookMark = '<!-- Written by kp2pcm, which never replaces a RUNBO
 export const scriptNames = ['migrate.sh', 'backup.sh', 'rollback.sh', 'check.sh'] as const;
 export type ScriptName = (typeof scriptNames)[number];
 
-/** The files that the output directories of all releases have. Programs read stored directories with this list. */
-export const artefactNames = [...scriptNames, 'MIGRATION.md', 'plan.json'] as const;
+/** In an output directory, migrate.sh takes its fixed code from this file. */
+export const libraryName = 'kp2pcm-library.sh';
 
 /** The files that kp2pcm generates for every plan. */
-export const generatedFileNames = [...artefactNames, runbookName] as const;
-export type ArtefactName = (typeof generatedFileNames)[number] | 'migrate-plan.txt';
+export const generatedFileNames = [
+  ...scriptNames,
+  libraryName,
+  'MIGRATION.md',
+  'plan.json',
+  runbookName,
+] as const;
+
+/** The directories of 1.0.0 have the first page of migrate.sh in this file. Writing such a directory removes it. */
+export const formerPageName = 'migrate-plan.txt';
+
+export type ArtefactName = (typeof generatedFileNames)[number] | typeof formerPageName;
 
 /**
  * The export formats of a migration plan, for tools such as crmsh and Ansible. `--emit` prints them, but they are not

@@ -69,10 +69,11 @@ function registerPartials(partials: (typeof migrate)['partials']): void {
 }
 
 /** The template helper `{{sh word}}` quotes a value as one word of a shell command. */
-function quoteShellWord(word: unknown): string {
+function quoteShellWord(word: unknown, { data }: Handlebars.HelperOptions): string {
   if (!isStringOrShellVariable(word))
     throw new TypeError(`not a word for the shell: ${JSON.stringify(word)}`);
-  return quoteWord(word);
+  // In bash, a word stays on one line. No value can then look like a line of the script, to a reviewer or to sed.
+  return 'isBash' in data.root ? quoteWord(word).replaceAll('\n', () => "'$'\\n''") : quoteWord(word);
 }
 
 function isStringOrShellVariable(value: unknown): value is CommandWord {

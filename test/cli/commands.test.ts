@@ -14,7 +14,7 @@ describe('kp2pcm -o', () => {
     const { exitCode, stdout } = await kp2pcm(['-o', 'migration', 'lb1.conf', 'lb2.conf']);
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: '' });
     expect(readdirSync(path('migration')).sort()).toEqual(
-      [...generatedFileNames, 'migrate-plan.txt', 'kp2pcm.sha256', '.gitattributes'].sort(),
+      [...generatedFileNames, 'kp2pcm.sha256', '.gitattributes'].sort(),
     );
     for (const name of generatedFileNames) {
       const printed = await kp2pcm(['--emit', name, 'lb1.conf', 'lb2.conf']);

@@ -1,7 +1,8 @@
-import { cpSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { diffLines } from 'diff';
 import { describe, expect, it } from 'vitest';
-import { type InstanceOptions, renderVrrpPair } from '../vrrp-instance.ts';
+import { type InstanceOptions, renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
 const { write, kp2pcm, path } = useTemporaryDirectory();
@@ -108,36 +109,56 @@ describe('--fail-on-risk', () => {
   });
 });
 
-describe('migrate-plan.txt', () => {
-  it('is the first page of migrate.sh without the version, and --check fails if the two differ', async () => {
+describe('the diff of an output directory', () => {
+  /** Translates a changed cluster, and counts the lines of migrate.sh that a pull request shows as changed. */
+  async function countChangedLines(change: () => void): Promise<number> {
     writePair();
     await translate();
-    const [script, page] = [read('new/out/migrate.sh'), read('new/out/migrate-plan.txt')];
-    expect(page).toBe(script.split('\n# Below this line')[0]);
-    expect(page).not.toContain('script code');
-    expect((await check()).exitCode).toBe(0);
-    write({ 'new/out/migrate.sh': script.replace('nic=eth0', 'nic=eth1') });
-    expect(await check()).toMatchObject({
-      exitCode: 1,
-      stderr: expect.stringContaining('is not the first page of migrate.sh'),
-    });
+    const [page, library] = [read('new/out/migrate.sh'), read('new/out/kp2pcm-library.sh')];
+    change();
+    const nodes = ['lb1', 'lb2', 'lb3'].filter((node) => existsSync(path('new', node)));
+    await kp2pcm(['-o', 'out', ...nodes], { cwd: path('new') });
+    expect(read('new/out/kp2pcm-library.sh') === library).toBe(true);
+    const parts = diffLines(page, read('new/out/migrate.sh'));
+    const count = (kind: 'added' | 'removed') =>
+      parts.reduce((sum, part) => sum + (part[kind] ? part.count : 0), 0);
+    expect(count('added')).toBeGreaterThan(0);
+    return Math.max(count('added'), count('removed'));
+  }
+
+  it.each([
+    [
+      'a changed priority',
+      4,
+      () => write({ 'new/lb2/etc/keepalived/keepalived.conf': renderVrrpInstance({ priority: 90 }) }),
+    ],
+    ['a first check', 60, () => writePair(trackScript('/opt/chk.sh'))],
+    [
+      'a third node',
+      60,
+      () => write({ 'new/lb3/etc/keepalived/keepalived.conf': renderVrrpInstance({ priority: 50 }) }),
+    ],
+  ])('shows for %s at most %i lines of migrate.sh, and none of the library', async (_, limit, change) =>
+    expect(await countChangedLines(change)).toBeLessThanOrEqual(limit),
+  );
+
+  it('names an edited step, although the plan has changed too', async () => {
+    writePair();
+    await translate();
+    merge();
+    writePair({ lines: 'advert_int 2' });
+    await translate();
+    write({ 'new/out/migrate.sh': read('new/out/migrate.sh').replace('enable --now pcsd', 'start pcsd') });
+    expect((await kp2pcm(['diff', 'old/out', 'new/out'])).stdout).toContain('Script code has changed in migrate.sh.');
   });
 
-  it('is added to a directory of 0.5.0, whose migrate.sh is then collapsed', async () => {
+  it('is collapsed, except for MIGRATION.md and migrate.sh', async () => {
     writePair();
     await translate();
-    const attributes = read('new/out/.gitattributes');
-    expect(attributes.match(/^\/\S+(?= (?!.*generated))/gm)).toEqual(['/MIGRATION.md', '/migrate-plan.txt']);
-    for (const name of ['migrate-plan.txt', 'RUNBOOK.md']) rmSync(path('new/out', name));
-    write({
-      'new/out/.gitattributes': attributes
-        .replace(/.*(?:migrate-plan|RUNBOOK).*\n/g, '')
-        .replace(/(migrate.sh text eol=lf).*/, '$1'),
-      'new/out/kp2pcm.sha256': read('new/out/kp2pcm.sha256').replace(/.*(?:migrate-plan|RUNBOOK).*\n/g, ''),
-    });
-    await kp2pcm(['regenerate', 'new']);
-    expect(read('new/out/.gitattributes')).toBe(attributes);
-    expect((await check()).exitCode).toBe(0);
+    expect(read('new/out/.gitattributes').match(/^\/\S+(?= (?!.*generated))/gm)).toEqual([
+      '/MIGRATION.md',
+      '/migrate.sh',
+    ]);
   });
 });
 
@@ -158,7 +179,7 @@ describe('the comment', () => {
     const comment = await readComment();
     expect(comment).toMatch(/^<!-- kp2pcm -->\n\*\*Verdict: do not migrate yet: a failover is lost\.\*\*/);
     const [command] =
-      /pcs resource create vip.*/.exec(read('new/out/migrate-plan.txt').replace(/\\\n +/g, '')) ?? [];
+      /pcs resource create vip.*/.exec(read('new/out/migrate.sh').replace(/\\\n +/g, '')) ?? [];
     expect(comment).not.toContain('pcs resource');
     expect((await readComment('--texts')).split('<details>')[1]).toContain(`+ ${command}\n`);
   });

@@ -204,9 +204,9 @@ describe.skipIf(!isReady)('the CI examples in docs/guide/ci.md:', () => {
       kp2pcm regenerate; ${entry}`);
   });
 
-  test('Git marks migrate.sh as generated, but not migrate-plan.txt or MIGRATION.md', async () => {
+  test('Git marks the library as generated, but not migrate.sh or MIGRATION.md', async () => {
     const { output } = await runCiScript(
-      'cd clusters/db/migration; git check-attr linguist-generated migrate.sh migrate-plan.txt MIGRATION.md',
+      'cd clusters/db/migration; git check-attr linguist-generated kp2pcm-library.sh migrate.sh MIGRATION.md',
     );
     expect(output.match(/\w+$/gm)).toEqual(['set', 'unspecified', 'unspecified']);
   });

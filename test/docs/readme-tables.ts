@@ -19,8 +19,8 @@ export function renderSizeTable(readOutput: (name: string) => string): string {
     ['File', 'Lines', 'KB', 'Contents'],
     [
       renderRow('**MIGRATION.md**', 'The verdict, your decisions, the layout and the downtime'),
-      renderRow('**migrate-plan.txt**', 'The first page of migrate.sh, with the pcs commands'),
-      renderRow('migrate.sh', 'That page, and the fixed code of kp2pcm'),
+      renderRow('**migrate.sh**', 'The pcs commands and the steps, in the order in which they run'),
+      renderRow('kp2pcm-library.sh', 'The functions and agents, which are the same for every plan'),
     ],
   );
 }

@@ -9,10 +9,11 @@ export function extractScriptHeader(script: string): string {
 
 /**
  * Returns the plan-specific header of migrate.sh in shortened form. The plan ID is removed. So are the commands, file
- * contents and timers, because expected.txt already shows them.
+ * contents and timers, because expected.txt already shows them. USES stands for the steps.
  */
 function extractShortMigrateHeader(outputFiles: OutputFiles): string {
   return extractScriptHeader(outputFiles.get('migrate.sh') ?? '')
+    .replace(/^# The steps follow[\s\S]*?^(?=USES=)/m, '')
     .replace(/^(?:PLAN_ID|TOKEN|TAKEOVER)=.*\n/gm, '')
     .replace(/(?<= <<'KP2PCM_END_OF_FILE'\n)[\s\S]*?^(?=KP2PCM_END_OF_FILE$)/gm, '')
     .replace(/^(?:plan|cluster)\(\) \{\n[\s\S]*?^\}\n/gm, '');

@@ -36,9 +36,11 @@ async function translateFixtureWithCli(fixture: FixtureCase): Promise<FixtureRes
     if (result.exitCode !== fixture.exitCode || result.stdout !== '')
       throw new Error(`${fixture.name} ends with ${result.exitCode}: ${result.stdout}${result.stderr}`);
     const names = existsSync(outputDirectory) ? readdirSync(outputDirectory) : [];
-    // Replace the checksum of the script code with a placeholder, because it changes whenever a template changes.
+    // Replace the checksums of the script code with a placeholder, because they change whenever a template changes.
     const readOutputFile = (name: string): string =>
-      readFileSync(join(outputDirectory, name), 'utf8').replaceAll(thisBuild.scriptCode, 'CHECKSUM');
+      readFileSync(join(outputDirectory, name), 'utf8')
+        .replaceAll(thisBuild.scriptCode, 'CHECKSUM')
+        .replaceAll(/(?<=^[A-Z]+_SHA256=).*/gm, 'CHECKSUM');
     const files = new Map(names.map((name) => [name, readOutputFile(name)]));
     const plan = files.get('plan.json');
     const { diagnostics } = JSON.parse(result.stderr);

@@ -31,9 +31,9 @@ const changes: Readonly<Record<string, Configurations>> = {
 };
 
 const generateOutputFiles = (configurations: Configurations) => {
-  // migrate-plan.txt repeats the lines of migrate.sh, and a pull request collapses the runbook.
+  // A pull request collapses the runbook.
   const artefacts = emitArtefacts(planNodes(configurations).plan).filter(
-    ({ name }) => !['plan.json', 'migrate-plan.txt', 'RUNBOOK.md'].includes(name),
+    ({ name }) => !['plan.json', 'RUNBOOK.md'].includes(name),
   );
   return new Map(artefacts.map(({ name, text }) => [name, text]));
 };

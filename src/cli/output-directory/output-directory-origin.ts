@@ -7,7 +7,6 @@ import { haveDifferentKeepalivedConfigs } from '../../diff/configuration-changes
 import { isSameKp2pcmBuild } from '../../diff/script-changes.ts';
 import { upgradeStoredArguments } from '../../earlier-releases/stored-arguments.ts';
 import { type BuildIdentity, formatVersionWithChecksum, thisBuild } from '../../emit/build-identity.ts';
-import { isFirstPageOf, planPageName } from '../../emit/scripts/plan-page.ts';
 import { checksumsName } from '../../emit/scripts/scripts.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { quoteText } from '../../shell/quote-text.ts';
@@ -205,14 +204,6 @@ export function reportWhyOutputIsOutdated(
   const editedFiles = findFilesFailingChecksum(directory).join(', ');
   if (editedFiles !== '')
     addReason(`edited or missing in '${output}': ${editedFiles}`, 'restore the file, or use --overwrite');
-  const [script, page] = ['migrate.sh', planPageName].map((name) =>
-    tryReadOrUndefined(() => readNormalizedText(join(directory, name))),
-  );
-  if (script !== undefined && page !== undefined && !isFirstPageOf(script, page))
-    addReason(
-      `${planPageName} in '${output}' is not the first page of migrate.sh`,
-      'restore the edited file, or use --overwrite',
-    );
   const changed = `the configuration or an option has changed since '${output}' was written`;
   if (isSameKp2pcmBuild(build, thisBuild)) {
     if (editedFiles === '' || (storedPlan && comparePlans(storedPlan, plan).length > 0)) addReason(changed);

@@ -4,8 +4,7 @@ import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import type { Compared } from '../../diff/compare-output-directories.ts';
 import type { ComparedArtefact } from '../../diff/compare-plans.ts';
 import { upgradeStoredPlan } from '../../earlier-releases/stored-plans.ts';
-import { generatedFileNames, runbookName } from '../../emit/output-files.ts';
-import { planPageName } from '../../emit/scripts/plan-page.ts';
+import { formerPageName, generatedFileNames, runbookName } from '../../emit/output-files.ts';
 import { type Plan, planFormat } from '../../plan/plan.ts';
 import { tryReadOrUndefined } from '../if-readable.ts';
 import { detectBadEncodingOrMergeConflict, readNormalizedText } from '../input/disk-file-tree.ts';
@@ -68,7 +67,7 @@ interface OutputDirectory extends Compared {
  * read.
  */
 export function readOutputDirectory(directory: string): OutputDirectory {
-  const artefacts = [...generatedFileNames, planPageName].flatMap((name): ComparedArtefact[] => {
+  const artefacts = [...generatedFileNames, formerPageName].flatMap((name): ComparedArtefact[] => {
     const path = join(directory, name);
     const stats = statIfExists(path);
     if (!stats || (name === runbookName && hasOwnRunbook(directory))) return [];

@@ -19,8 +19,12 @@ import { join } from 'node:path';
 import { mayHaveBeenEditedByHand } from '../../earlier-releases/directories-without-checksums.ts';
 import { earlierGitAttributes } from '../../earlier-releases/stored-git-attributes.ts';
 import { gitAttributesName, isUnmodifiedGitAttributes } from '../../emit/git-attributes.ts';
-import { type Artefact, type ArtefactName, generatedFileNames } from '../../emit/output-files.ts';
-import { planPageName } from '../../emit/scripts/plan-page.ts';
+import {
+  type Artefact,
+  type ArtefactName,
+  formerPageName,
+  generatedFileNames,
+} from '../../emit/output-files.ts';
 import { checksumsFile, checksumsName, computeSha256 } from '../../emit/scripts/scripts.ts';
 import { planFormat } from '../../plan/plan.ts';
 import { tryReadOrUndefined } from '../if-readable.ts';
@@ -70,7 +74,7 @@ export function writeOutputDirectory(
   try {
     firstCreatedDirectory = mkdirSync(directory, { recursive: true });
     const abandoned = findAbandonedStagingDirectories(directory);
-    const obsolete = findObsoleteFiles(directory, artefacts);
+    const obsolete = findObsoleteFiles(directory);
     const otherFiles = [...artefacts, ...obsolete].filter(
       ({ name }) => !isFromKilledRun(directory, name, abandoned),
     );
@@ -102,11 +106,10 @@ export function writeOutputDirectory(
   }
 }
 
-/** After a change to the plain scripts, the first page of the former migrate.sh would mislead a reviewer. */
-function findObsoleteFiles(directory: string, artefacts: readonly Artefact[]): Artefact[] {
-  const isObsolete =
-    artefacts.every(({ name }) => name !== planPageName) && lstatIfExists(join(directory, planPageName));
-  return isObsolete ? [{ name: planPageName, text: '', executable: false }] : [];
+/** The first page of a former migrate.sh would mislead a reviewer. */
+function findObsoleteFiles(directory: string): Artefact[] {
+  const name = formerPageName;
+  return lstatIfExists(join(directory, name)) ? [{ name, text: '', executable: false }] : [];
 }
 
 const stagingPrefix = '.kp2pcm-';
@@ -115,7 +118,7 @@ const stagingPrefix = '.kp2pcm-';
 function findAbandonedStagingDirectories(directory: string): string[] {
   const stagedNames: readonly string[] = [
     ...generatedFileNames,
-    planPageName,
+    formerPageName,
     checksumsName,
     gitAttributesName,
   ];

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { libraryName } from '../../emit/output-files.ts';
 import { tryReadOrUndefined } from '../if-readable.ts';
 import { describeSystemError } from '../output-directory/write-output-directory.ts';
 import type { CliIo } from '../session.ts';
@@ -27,7 +28,7 @@ export interface ScriptToRun {
 }
 
 /** The scripts look for these files beside themselves. */
-export const siblings = ['rollback.sh', 'check.sh', 'backup.sh', 'kp2pcm.sha256'];
+export const siblings = ['rollback.sh', 'check.sh', 'backup.sh', 'kp2pcm.sha256', libraryName];
 
 /** Finds the quorum device in a full script, or in a plain migrate.sh or check.sh. */
 const devicePattern =
@@ -64,7 +65,7 @@ export function readScriptToRun(
     return `'${reading}' cannot be read: ${describeSystemError(error)}`;
   }
   const origin = /^# (?:.*\. )?(?:Written|Made) by kp2pcm .*/m.exec(text)?.[0];
-  if (origin === undefined || !/^#!.*bash\n/.test(text) || !/KP_SSH|^ssh_options=/m.test(text))
+  if (origin === undefined || !/^#!.*bash\n/.test(text) || !/KP_SSH|^ssh_options=|^LIBRARY_SHA256=/m.test(text))
     return `'${given}' is not a migrate.sh, check.sh, rollback.sh or backup.sh of kp2pcm`;
   for (const name of siblings) {
     const content = fromNode

@@ -227,8 +227,7 @@ async function replaceOutputDirectory(plan: Plan, session: TranslationRequest): 
     }
     case 'edited': {
       const { plan: previousPlan } = readOutputDirectory(directory);
-      const names = result.files.map(({ name }) => name);
-      const previousFiles = previousPlan ? emitArtefacts(previousPlan, names, pcs) : [];
+      const previousFiles = previousPlan ? emitArtefacts(previousPlan, undefined, pcs) : [];
       const diagnostics = result.files.map((file) =>
         reportFileEditedByUser(file, output, previousFiles, artefacts),
       );

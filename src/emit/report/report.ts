@@ -12,8 +12,8 @@ import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-te
 import { joinWithAnd } from '../../text/phrases.ts';
 import { type Artefact, type ArtefactName, runbookMark, runbookName } from '../output-files.ts';
 import { renderTemplate } from '../render.ts';
+import { findAgentOfFile } from '../scripts/agent-files.ts';
 import { listAgentsAndChecker, listPackagesOfAgents } from '../scripts/needs.ts';
-import { isAgentFile } from '../scripts/parts.ts';
 import { buildHealthCheckTableRows } from './checks.ts';
 import { buildClusterDrawingLegend, drawClusterDiagram } from './cluster-drawing.ts';
 import { buildDowntimeSection } from './downtime.ts';
@@ -200,7 +200,7 @@ function buildReportTemplateData(plan: Plan) {
     ...buildQuorumAndFencingSection(plan, gainAndCost),
     quorumDevice: describeQuorumDevice(plan),
     files: files
-      .filter((file) => !isAgentFile(file) || !file.path.startsWith('/usr/lib/ocf/'))
+      .filter((file) => !findAgentOfFile(file) || !file.path.startsWith('/usr/lib/ocf/'))
       .map(({ path, mode, why, node = '' }) => ({ path, mode, why, node })),
   };
 }

@@ -3,7 +3,7 @@ import type { Plan } from '../../plan/plan.ts';
 import { findWarnings } from '../../plan/warnings.ts';
 import { forbidsMigration, getCodeOfRisk, listRisks } from '../report/gain-and-cost/risks.ts';
 import { listCodesThatStopMigration, listOpenRisks } from '../report/gain-and-cost/verdict.ts';
-import { wrapAfterLabel } from './change-table.ts';
+import { wrapAfterLabel } from './labelled-comment.ts';
 
 /** The part `risks` reads the text of a risk from the comment, after a label of this width. */
 const labelWidth = 10;

@@ -12,13 +12,11 @@ import {
   triggersShellCheckWarning,
 } from '../commands/words.ts';
 import { describeScoreFormula } from '../report/instances.ts';
+import { findAgentOfFile } from './agent-files.ts';
 import { renderAssumedSettingsFunction } from './assumed-settings.ts';
-import { formatChangeTable } from './change-table.ts';
 import { declareRisks } from './declared-risks.ts';
-import { listMigrationChanges, otherMigrationChanges } from './migration-changes.ts';
+import { nameFunctionOfAgent } from './library.ts';
 import { listRequirementsAsShellCommands } from './needs.ts';
-import { isAgentFile, selectPartsOfScript } from './parts.ts';
-import { rollbackChanges } from './rollback-changes.ts';
 import { renderScriptCopiesFunction } from './script-copies.ts';
 import { addSourceBlocks } from './source-blocks.ts';
 import { summarizeScripts } from './summary.ts';
@@ -34,16 +32,14 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
   const toNodeArgument = createNodeNameFormatter(nodes);
   const commands = buildOrderedPcsCommands(addParametersForNewerAgents(plan), pcs);
   const needs = listRequirementsAsShellCommands(plan);
-  const parts = selectPartsOfScript(plan, 'migrate.sh');
   const takeoverMs = Math.max(0, ...instances.map(({ failoverMs }) => failoverMs));
   return {
     planId,
-    sources: escapeToSingleLine(plan.sources.join(', ')),
+    isBash: true,
+    /** The first three words are a frozen marker: kp2pcm and the scripts look for it in stored scripts. */
+    origin: wrapText(escapeToSingleLine(`Written by kp2pcm from ${plan.sources.join(', ')}.`), width),
     summary: summarizeScripts(plan),
     risks: declareRisks(plan),
-    migrationChanges: formatChangeTable(listMigrationChanges(plan), parts),
-    otherMigrationChanges: formatChangeTable(otherMigrationChanges, parts),
-    rollbackChanges: formatChangeTable(rollbackChanges, selectPartsOfScript(plan, 'rollback.sh')),
     scores: wrapText(escapeToSingleLine(explainLocationScores(plan)), width),
     variables: listShellVariablesForNodeNames(plan),
     assumed: listHintsForGuessedNodeNames(plan),
@@ -68,11 +64,13 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     watchdogCommands: formatCommandsForScript(commands.filter(({ subject }) => subject === 'watchdog')),
     needs: needs.map(splitCommandIntoLines),
     literal: triggersShellCheckWarning([...commands.flatMap(({ words }) => words), ...needs.flat()]),
-    /**
-     * The files that migrate.sh installs on the nodes. Resource agents are left out, because they have their own
-     * section.
-     */
-    files: files.filter((file) => !isAgentFile(file)).map((file) => formatFileForScript(plan, file)),
+    hasFiles: files.length > 0,
+    /** The page shows each file that migrate.sh installs, except for the agents, which the library has. */
+    files: files.filter((file) => !findAgentOfFile(file)).map((file) => formatFileForScript(plan, file)),
+    agents: files.flatMap(({ path, mode, content }) => {
+      const agent = findAgentOfFile({ content });
+      return agent === undefined ? [] : { path, mode, printer: nameFunctionOfAgent(agent) };
+    }),
   };
 }
 

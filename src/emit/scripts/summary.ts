@@ -1,4 +1,4 @@
-// The first lines of migrate.sh and rollback.sh, in their full and plain forms.
+// The first lines of migrate.sh, and the VIPs in those of rollback.sh.
 
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { formatRequiredOption, getResourceLookupTables } from '../../plan/contents.ts';
@@ -25,7 +25,7 @@ import { describeInterfaces } from '../report/instances.ts';
 import { summarizePartition } from '../report/quorum.ts';
 import { nameFeaturesOutsideStableTier } from '../report/tiers.ts';
 import { describeDelaysByUnits } from '../report/unit-delays.ts';
-import { wrapAfterLabel } from './change-table.ts';
+import { wrapAfterLabel } from './labelled-comment.ts';
 
 const labelWidth = 10;
 
@@ -36,12 +36,12 @@ function formatRow(label: string, ...sentences: Sentence[]): string[] {
   return text === '' ? [] : wrapAfterLabel(label.padEnd(labelWidth), text);
 }
 
-/** Returns the comment lines for the templates. Both scripts have `vips`, followed by their own lines. */
+/** Returns the comment lines for the templates. */
 export function summarizeScripts(plan: Plan) {
   return {
     vips: describeVips(plan),
     migration: summarizeMigration(plan),
-    rollback: summarizeRollback(plan),
+    verdictAgainst: isVerdictAgainstMigration(plan) ? formatVerdict(plan) : null,
     usage: [`Run as root on one node:   bash migrate.sh --install${formatRequiredOption(plan)}`],
   };
 }
@@ -55,7 +55,7 @@ function describeVips(plan: Plan): string[] {
 }
 
 function summarizeMigration(plan: Plan): string[] {
-  const { manualSteps, plain } = plan;
+  const { manualSteps } = plan;
   const tasks = manualSteps.flatMap(({ when, title }) => (when === 'before' ? title.replace(/\.$/, '') : []));
   return [
     ...describeVerdict(plan),
@@ -64,7 +64,11 @@ function summarizeMigration(plan: Plan): string[] {
     ...formatRow('Downtime', ...describeDowntime(plan)),
     ...formatRow('Risks', ...listRisksToData(plan), ...listRisksOfCluster(plan)),
     ...formatRow('Adds', ...describeAdditions(plan)),
-    ...formatRow('Undo', 'bash rollback.sh (available after step 2).', describeLeftovers(plain)),
+    ...formatRow(
+      'Undo',
+      'bash rollback.sh (available after step 2).',
+      "The packages, pcsd, hacluster's password and the backup stay.",
+    ),
     ...formatRow('Testing', ...describeTesting(plan)),
     ...formatRow('Do first', tasks.length > 0 && `${tasks.join('; ')}.`),
   ];
@@ -119,18 +123,21 @@ function quoteProblem({ code, summary, detail }: PlanWarning): string {
   return [`${turnQuestionIntoStatement(summary)} (${code}).`, ...(effect ?? [])].join(' ');
 }
 
-const describeLeftovers = (isPlain = false): string =>
-  `The packages, pcsd, hacluster's password and the backup stay.${isPlain ? ' The cluster is removed.' : ''}`;
+const isVerdictAgainstMigration = (plan: Plan): boolean =>
+  !['little-gain', 'worth-it'].includes(judgePlan(plan).level);
 
-/** The first line is never wrapped, because migrate.sh reads it to repeat a verdict against migrating. */
+function formatVerdict(plan: Plan): string {
+  const { text } = judgePlan(plan);
+  return escapeToSingleLine(`${text.charAt(0).toUpperCase()}${text.slice(1)}.`);
+}
+
 function describeVerdict(plan: Plan): string[] {
-  const { level, text, provisional } = judgePlan(plan);
-  const isAgainst = level !== 'little-gain' && level !== 'worth-it';
+  const { level, provisional } = judgePlan(plan);
   return [
-    escapeToSingleLine(`${'Verdict'.padEnd(labelWidth)}${text.charAt(0).toUpperCase()}${text.slice(1)}.`),
+    'Verdict'.padEnd(labelWidth) + formatVerdict(plan),
     ...formatRow(
       '',
-      isAgainst && `Do not run this script${level === 'stay' ? '' : ' yet'}.`,
+      isVerdictAgainstMigration(plan) && `Do not run this script${level === 'stay' ? '' : ' yet'}.`,
       'MIGRATION.md explains why. To print it, translate without -o and with --emit report.',
       provisional && 'Unread files may change this verdict.',
     ),
@@ -203,19 +210,5 @@ function listRisksOfCluster(plan: Plan): Sentence[] {
       ? 'Fencing is off, so a hanging node may keep its VIPs after a failover.'
       : 'A node that stops responding is fenced before its VIPs start on another node.',
     summarizePartition(plan),
-  ];
-}
-
-/** These lines have no value of the plan, because they are also among the fixed code of migrate.sh. */
-function summarizeRollback({ plain }: Plan): string[] {
-  return [
-    ...formatRow('Result', 'Keepalived holds the VIPs.', describeLeftovers(plain)),
-    ...formatRow('Downtime', 'None, except for unusual VIPs, which the report names under "Downtime".'),
-    ...formatRow(
-      'Risks',
-      'Failover is impossible until Keepalived runs. It uses the keepalived.conf on each node, which lacks any change that you have made only to the cluster.',
-      ...(plain ? [] : ['The script stops first if these files would cause a split brain or lack a VIP.']),
-    ),
-    ...formatRow('Undo', 'Run migrate.sh again.'),
   ];
 }

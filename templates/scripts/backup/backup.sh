@@ -13,6 +13,6 @@ main() {
   find_this_node
   set_reachable_nodes "${nodes[@]}"
   if [[ $dry_run == no ]]; then find_newest_state_files && fetch_newest_state_files; fi
-  run_backup_step
+  back_up_nodes
   if [[ $dry_run == no ]]; then finish "Done."; fi
 }

@@ -25,7 +25,7 @@ node_copy_files() { # DIRECTORY PATH...
 }
 
 # Backs up every node's configuration. Once the cutover has begun, an existing backup is not overwritten.
-run_backup_step() {
+back_up_nodes() {
   local directory=$WORK_DIR/backup node left
   if [[ -e $WORK_DIR/cutover-begun && -s $directory/SHA256SUMS ]]; then
     say "The backup from before the cutover is kept."

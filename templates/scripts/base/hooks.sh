@@ -1,5 +1,6 @@
 # A part that only some plans need connects to the others through these hooks. It names its functions with add_hook, and
-# they run in the order of the parts. The comment at each hook says when.
+# they run in the order of the parts. The comment at each hook says when. The first page alone orders the steps of a
+# first migration and of a rollback.
 declare -A hooks=(
   # All scripts
   [after_options]='' # The command line has been read, and the plan has not.
@@ -41,24 +42,18 @@ declare -A hooks=(
   [more_questions]=''    # The user is about to be asked for confirmation.
   [preview]=''           # A dry run or an update shows what it will change.
   [record_plan]=''       # The state files of a new plan are written.
-  [install_files]=''     # The end of the prepare step.
+  [planned_files]=''     # Calls install_file for each file of the plan, so that an update can compare them.
   [fill_file]=''         # On a node, before a file is installed or compared. Gets its path, and filters its text.
   [try_check]=''         # Runs the trial of a check. Gets the node, and the arguments of node_run_check_script.
-  [cluster_started]=''   # All nodes are online in the cluster step. Votes are added here.
-  [cluster_ready]=''     # Right after that, for settings that may depend on the votes.
   [run_queue]=''         # Runs the queued pcs commands, which it gets as run_commands_sequentially does.
   [edit_cib]=''          # The pcs commands have run on a copy of the CIB. Gets that file.
   [check_cib]=''         # Before a first migration loads that file. Gets the file.
-  [add_secrets]=''       # Just before a CIB file is loaded. Gets the input and the output file.
+  [add_secrets]=''       # Before an update loads a CIB file. Gets the input and the output file.
 
-  # The cutover of migrate.sh, in its order
+  # The checks of the cutover
   [before_stop]=''      # The last checks while Keepalived runs. Preflight runs them too.
-  [before_handover]=''  # Those checks have passed. Also runs if an earlier run has killed Keepalived.
   [current_checks]=''   # The cutover is simulated. Prints the node attributes whose values count.
   [simulate_options]='' # At the same time. Prints options of crm_simulate, one on each line.
-  [groups_pinned]=''    # Keepalived is about to be disabled and killed.
-  [after_stop]=''       # Keepalived is dead, and the cluster is still in maintenance mode.
-  [when_managed]=''     # Pacemaker manages the VIPs. Each later run of the step repeats it.
 
   # An update by migrate.sh, in its order
   [before_update_simulation]='' # $scratch/first.xml is about to be simulated.
@@ -68,27 +63,14 @@ declare -A hooks=(
   [before_update]=''            # Just before the first patch, in maintenance mode if an agent changes.
   [after_update]=''             # Both patches are applied, and the groups are still pinned.
 
-  # rollback.sh, in its order
+  # rollback.sh
   [rollback_checks]=''     # Nothing has been changed yet.
   [displaced_group]=''     # During those checks. Prints a group whose move would let the notify scripts run.
-  [before_maintenance]=''  # The cluster is about to enter maintenance mode.
-  [before_return]=''       # Pacemaker no longer manages the VIPs, and Keepalived does not run yet.
   [ipv6_placeholder]=''    # On a node, an IPv6 VIP has been added to lo. Gets the VIP and its interface.
-  [placeholders_added]=''  # Keepalived is about to start on a node. Gets the node, and each VIP with its interface.
-  [holders_started]=''     # Keepalived has been started on the active nodes.
   [stays_out]=''           # Gets one of the other nodes, and succeeds if Keepalived must not start there.
-  [after_return]=''        # Keepalived holds the VIPs.
-  [before_cluster_stop]='' # Corosync is about to be stopped.
-  [at_end]=''              # The plan has left the cluster.
 
-  # Around each selected step of migrate.sh, also in a dry run
-  [before_preflight_step]='' [after_preflight_step]=''
-  [before_backup_step]='' [after_backup_step]=''
-  [before_prepare_step]='' [after_prepare_step]=''
-  [before_cluster_step]='' [after_cluster_step]=''
-  [before_configure_step]='' [after_configure_step]=''
-  [before_cutover_step]='' [after_cutover_step]=''
-  [before_check_step]='' [after_check_step]=''
+  # A step of migrate.sh is about to begin, also without preflight. These checks change nothing.
+  [prepare_checks]='' [cluster_checks]='' [configure_checks]='' [cutover_checks]=''
 
   # On a node, when a copy of replicated data with this agent is inspected
   [inspect_drbd]='' [inspect_pgsqlms]='' [inspect_redis]=''

@@ -47,6 +47,8 @@ parse_options() {
   run_hook after_options
 }
 
+has_option() { [[ -n ${option[$1]:-} ]]; } # OPTION
+
 print_usage() { usage && run_hook more_usage; }
 
 validate_option() { # OPTION "WORD..."
@@ -140,12 +142,6 @@ log_description_and_run() { # DESCRIPTION COMMAND...
   while read -r line; do
     if [[ $line =~ ^(([^ ]+)\ )?warn\ (.*) ]]; then warn "${BASH_REMATCH[2]:+${BASH_REMATCH[2]}: }${BASH_REMATCH[3]}"; fi
   done <<<"$output"
-}
-
-# A dry run cannot know every condition, such as what the packages will bring. So it begins with the table of the first
-# page, which has each change with its condition.
-print_listed_changes() {
-  if [[ -f $0 ]]; then sed -n '/^# Changes to the nodes/,/^$/s/^# //p; /^# Below this line/q' "$0"; fi
 }
 
 print_advice_on_ssh() { # SCRIPT

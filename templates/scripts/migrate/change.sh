@@ -5,6 +5,8 @@ changing=no
 # These variables describe what changes when migrate.sh updates a cluster that has already been migrated.
 leaving_nodes='' earlier_plan='' taken_over='' left_units=''
 
+is_update() { [[ $changing == yes ]]; }
+
 enter_update_mode_if_already_migrated() {
   local own=$WORK_DIR
   find_newest_state_files
@@ -49,9 +51,7 @@ build_planned_cib() {
 
 # The preview comes before the question, and so before the installation of the agents. pcs needs them to validate the
 # parameters and to add the default operations.
-add_hook after_prepare_step rebuild_planned_cib_with_agents
-
-rebuild_planned_cib_with_agents() {
+test_update_with_new_agents() {
   if [[ $has_unvalidated_resources == no || $dry_run == yes ]]; then return 0; fi
   read_cluster_status "$this_node"
   build_planned_cib
@@ -61,8 +61,8 @@ rebuild_planned_cib_with_agents() {
 list_outdated_agents() {
   (
     # shellcheck disable=SC2317 # the hook calls it
-    install_file() { cmp -s - "$1" || echo "$1"; }
-    dry_run=yes log_file=/dev/null run_hook install_files
+    install_file() { cmp -s - "$1" || { cat >/dev/null && echo "$1"; }; }
+    dry_run=yes log_file=/dev/null run_hook planned_files
   ) | grep '^/usr/lib/ocf/' || true
 }
 
@@ -82,7 +82,7 @@ preview_plan_update() {
     { diff -U 0 <(extract_pcs_commands_from_script "$WORK_DIR/scripts/rollback.sh") <(extract_pcs_commands_from_script "$0") || true; } |
       sed -n 's/^[-+] /&/p' | hide_arguments_of_removed_commands
   fi
-  if is_cluster_created_by_migration; then dry_run=yes update_corosync_settings; fi
+  if [[ $dry_run == no ]]; then dry_run=yes update_corosync_settings; fi # A dry run prints that in its step.
   dry_run=yes run_hook preview
   warn_if_agents_option_changed
   report_vip_changes
@@ -102,11 +102,11 @@ node_hide_arguments_of_commands() { # PATTERN-OF-THE-LINES
   sed -E "/$1/s/(['\"](command|script|notify[a-z_]*)=[^ '\"]*) .*/\\1 .../; /$1/s/_user=-.*/_user=.../"
 }
 
-# The CIB tells the profile if no migrate.sh is stored, as after a plain script or one from a pipe.
+# The CIB tells the profile if no migrate.sh is stored, as after a plain script.
 read_installed_agent_profile() {
   local cib=$WORK_DIR/new.xml
   sed -n 's/^AGENTS=\([a-z]*\).*/\1/p; /^cluster() {$/q' "$WORK_DIR/scripts/migrate.sh" 2>/dev/null | grep . ||
-    if grep -qs 'provider="kp2pcm"' "$cib" && ! grep -q '"ethmonitor_' "$cib"; then echo fast; else echo standard; fi
+    if grep -qs 'provider="kp2pcm"' "$cib" && ! grep -q 'type="ethmonitor"' "$cib"; then echo fast; else echo standard; fi
 }
 
 warn_if_agents_option_changed() {
@@ -118,7 +118,7 @@ warn_if_agents_option_changed() {
 }
 
 extract_pcs_commands_from_script() { # SCRIPT
-  sed -n '/^plan() {$/,/^}$/p' "$1"
+  sed -n '/^  # /d; /^$/d; /^plan() {$/,/^}$/p' "$1"
 }
 
 # Writes two CIB files that update the cluster in two stages. first.xml puts new and changed resources last in their
@@ -214,6 +214,7 @@ report_vip_changes() {
 
 update_cluster_to_new_plan() {
   local node remembered
+  if [[ $dry_run == yes ]]; then say "+ apply these changes to the cluster" && return 0; fi
   read_cluster_status "$this_node"
   # Find deleted resources that are still in Pacemaker's history after an interrupted run. They are cleaned up below.
   remembered=${pacemaker[remembered]:-}
@@ -242,7 +243,8 @@ update_cluster_to_new_plan() {
   remove_vips_from_wrong_nodes_or_nics
   apply_cib_patch next
   run_hook after_update
-  remove_cutover_constraints
+  run cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
+  wait_until_idle
   for node in $leaving_nodes; do
     run pcs cluster node remove "$node"
     sed -i "/^$node\$/d" "$WORK_DIR/added-nodes" 2>/dev/null || true

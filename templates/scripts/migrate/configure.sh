@@ -160,17 +160,18 @@ compute_plan_checksum() {
   declare -f plan | cksum
 }
 
-check_new_configuration() { # PREVIOUS-CONFIGURATION
+check_new_configuration() {
   local moves
+  if [[ $dry_run == yes ]]; then return 0; fi
   run_hook check_cib "$NEW_CIB"
   die_unless_cib_is_valid "$NEW_CIB" "Pacemaker refuses the configuration in $NEW_CIB. The cluster has not been changed."
   moves=$(list_pending_moves --xml-file "$NEW_CIB")
   if [[ -n $moves ]]; then die "The cluster has not been changed. With $NEW_CIB it would do this:"$'\n'"$moves"; fi
   # Abort if somebody has changed the live CIB since it was copied, because loading the copy would undo that change.
-  if ! cibadmin --query --scope configuration | cmp -s - "$1"; then
+  if ! cibadmin --query --scope configuration | cmp -s - "$WORK_DIR/before.xml"; then
     die "The cluster's configuration was changed in the meantime. Run the step again."
   fi
-  sync "$1" "$NEW_CIB" # rollback.sh finds the resources of the plan by comparing these files.
+  sync "$WORK_DIR/before.xml" "$NEW_CIB" # rollback.sh finds the resources of the plan by comparing these files.
   write_state_file pushed "$(compute_plan_checksum)"
 }
 
@@ -244,34 +245,26 @@ build_configuration() {
   run_hook edit_cib "$NEW_CIB"
 }
 
-run_configure_step() {
-  local before=$WORK_DIR/before.xml pushed=$NEW_CIB
-  if [[ $changing == yes ]]; then
-    if [[ $dry_run == yes ]]; then say "+ apply these changes to the cluster"; else update_cluster_to_new_plan; fi
-    return 0
+has_plan=no
+is_plan_loaded() { [[ $has_plan == yes ]]; }
+
+# Copies the CIB, unless an earlier run has loaded the plan.
+copy_cib() { # FILE
+  if [[ $dry_run == yes ]]; then return 0; fi
+  collect_node_facts
+  finish_removing_earlier_plan
+  cibadmin --query --scope configuration >"$scratch/live.xml"
+  if is_plan_already_loaded "$scratch/live.xml"; then has_plan=yes && return 0; fi
+  mv "$scratch/live.xml" "$WORK_DIR/before.xml"
+  # Refuse to continue in maintenance mode, unless a kp2pcm script such as an interrupted rollback.sh turned it on.
+  if is_in_maintenance_mode && [[ ! -e $WORK_DIR/holding-still ]]; then
+    die "The cluster is in maintenance mode, which this script did not turn on. Turn it off first."
   fi
-  if [[ $dry_run == no ]]; then
-    collect_node_facts
-    finish_removing_earlier_plan
-    cibadmin --query --scope configuration >"$scratch/live.xml"
-    if is_plan_already_loaded "$scratch/live.xml"; then return 0; fi
-    mv "$scratch/live.xml" "$before"
-    # Refuse to continue in maintenance mode, unless a kp2pcm script such as an interrupted rollback.sh turned it on.
-    if is_in_maintenance_mode && [[ ! -e $WORK_DIR/holding-still ]]; then
-      die "The cluster is in maintenance mode, which this script did not turn on. Turn it off first."
-    fi
-    inspect_existing_cluster "$before"
-    cibadmin --query >"$NEW_CIB"
-  fi
-  # Until the cutover, maintenance mode keeps Pacemaker from starting or stopping the VIPs.
-  run env CIB_file="$NEW_CIB" crm_attribute --type crm_config --name maintenance-mode --update true
-  build_configuration
-  if [[ $dry_run == no ]]; then check_new_configuration "$before"; fi
-  if [[ $dry_run == no ]] && ((${#secrets[@]} > 0)); then
-    pushed=$WORK_DIR/secret.xml
-    run_hook add_secrets "$NEW_CIB" "$pushed"
-  fi
-  run cibadmin --replace --scope configuration --xml-file "$pushed"
+  inspect_existing_cluster "$WORK_DIR/before.xml"
+  cibadmin --query >"$1"
+}
+
+finish_loading() {
   remove_state_files holding-still secret.xml
   wait_until_idle
   log "The configuration is loaded, and the cluster is in maintenance mode. Keepalived still holds the VIPs."

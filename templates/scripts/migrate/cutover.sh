@@ -1,92 +1,91 @@
 # Step 6, the cutover, kills Keepalived in a way that leaves the VIPs up. Pacemaker then takes over each VIP on the node
 # that already holds it, so no packet is lost.
 
-run_cutover_step() {
-  local node running=
+keepalived_nodes='' # Keepalived ran on these nodes when this step began.
+handover=over
+
+keepalived_runs() { [[ -n $keepalived_nodes ]]; }
+needs_handover() { [[ $handover == due ]]; }
+
+find_state_of_cutover() {
+  local node
   check_rollback_script
-  if [[ $dry_run == yes && $changing == yes ]]; then return 0; fi
   if [[ $dry_run == yes ]]; then
+    if is_update; then return 0; fi
     if ((${#reachable_nodes[@]} > 0)); then collect_node_facts && find_active_nodes; fi
-    hand_vips_to_pacemaker "${nodes[*]}"
-    remove_cutover_constraints
-    mask_keepalived
+    keepalived_nodes=${nodes[*]} handover=due
     return 0
   fi
   exit_if_problems_found "The cutover does not start without a rollback script."
   collect_node_facts
   for node in "${nodes[@]}"; do
-    if runs_keepalived "$node"; then running+="$node "; fi
+    if runs_keepalived "$node"; then keepalived_nodes+="$node "; fi
   done
   if is_in_maintenance_mode; then
     find_active_nodes
     exit_if_problems_found "The cutover needs each VIP on exactly one node. Nothing has been changed."
-    if [[ -z $running && ! -e $WORK_DIR/cutover-begun ]]; then
+    if ! keepalived_runs && [[ ! -e $WORK_DIR/cutover-begun ]]; then
       die "$KEEPALIVED_UNIT does not run on any node. Find out what holds the VIPs. Nothing has been changed."
     elif [[ ! -s $WORK_DIR/backup/SHA256SUMS && ! -e $WORK_DIR/cutover-begun ]]; then
       die "rollback.sh needs a backup in $WORK_DIR/backup. Run --step backup first. Nothing has been changed."
     fi
-    hand_vips_to_pacemaker "$running"
-  elif [[ -n $running ]]; then
-    die "Pacemaker is not in maintenance mode, and Keepalived runs on ${running% }. Run --step configure, or" \
+    handover=due
+  elif keepalived_runs; then
+    die "Pacemaker is not in maintenance mode, and Keepalived runs on ${keepalived_nodes% }. Run --step configure, or" \
       "rollback.sh."
   else
     say "Pacemaker already manages the VIPs."
-    run_hook when_managed
   fi
-  finish_cutover
 }
 
-hand_vips_to_pacemaker() { # "NODE-WITH-KEEPALIVED..."
-  local group
-  log "The VIPs are on $(printf '%s\n' "${active_node[@]}" | sort -u | xargs). Keepalived runs on: ${1:-no node}"
-  if [[ -n $1 && $dry_run == no ]]; then
-    run_hook before_stop # The preflight step runs these checks too.
-    exit_if_problems_found "Keepalived has not been touched."
-    forget_earlier_migration
-    end_standby_of_earlier_migration "$1"
-  fi
-  run_hook before_handover
-  if [[ -n $1 && $dry_run == no ]]; then
-    abort_on_predicted_resource_moves "Keepalived has not been touched. Move the VIPs to their preferred nodes first" \
-      "(is a check failing?), or allow the moves with --accept-moves."
-    write_state_file cutover-begun
-    copy_state_files_to_nodes
-  fi
-  # Pin each resource group to the node that holds its VIPs, so that Pacemaker takes them over there. Pinning is slow,
-  # so do it while Keepalived still runs and can fail over.
-  pin_resource_groups_to_active_node "${moving_groups[@]}"
-  # Pacemaker must run each VIP's start action, which records the parameters that a later stop uses. But Pacemaker has
-  # already found Keepalived's VIPs running, and would skip the start. So erase those probe results.
-  for group in "${moving_groups[@]}"; do run crm_resource --refresh --resource "$group"; done
-  wait_until_idle
-  if [[ -n $1 ]]; then run_hook groups_pinned; fi
+repeat_last_checks() {
+  log "The VIPs are on $(printf '%s\n' "${active_node[@]}" | sort -u | xargs). Keepalived runs on: ${keepalived_nodes:-no node}"
+  if [[ $dry_run == yes ]] || ! keepalived_runs; then return 0; fi
+  run_hook before_stop # The preflight step runs these checks too.
+  exit_if_problems_found "Keepalived has not been touched."
+}
+
+# The first page then pins each group to its node. That is slow, so it happens while Keepalived can still fail over. It
+# also erases the probe results, because Pacemaker would otherwise skip the start of the VIPs that it has found running.
+begin_cutover() {
+  if [[ $dry_run == yes ]] || ! keepalived_runs; then return 0; fi
+  abort_on_predicted_resource_moves "Keepalived has not been touched. Move the VIPs to their preferred nodes first" \
+    "(is a check failing?), or allow the moves with --accept-moves."
+  write_state_file cutover-begun
+  copy_state_files_to_nodes
+}
+
+# Keepalived is disabled before it is killed, because a reboot would otherwise start it beside Pacemaker.
+begin_handover() {
   say "The handover takes a few seconds. If this script is killed now, run it again before you reboot a node."
   begin_boot_gap handover
-  # Disable Keepalived before killing it, because a reboot would otherwise start it beside Pacemaker.
-  run on_nodes "${nodes[*]}" systemctl disable "$KEEPALIVED_UNIT"
-  if [[ -n $1 ]]; then
-    log_description_and_run "give $KEEPALIVED_UNIT Restart=no in /run/systemd/system on ${nodes[*]}" \
-      on_nodes "${nodes[*]}" node_disable_systemd_auto_restart "$KEEPALIVED_UNIT"
-    # Kill Keepalived on all nodes at the same moment, because the last one running would take all VIPs. SIGKILL is used
-    # because Keepalived removes its addresses and LVS virtual servers when it gets SIGTERM.
-    log_description_and_run "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
-      run_synchronized_on_nodes 2 "${nodes[*]}" node_suspend_and_kill_keepalived "$KEEPALIVED_UNIT" "$$-$RANDOM" "${facts[all]:-}" "${vip_keys[@]}" || case $? in
-      2) die "Keepalived still holds the VIPs. Run the script again." ;;
-      *) die "Not every node has confirmed that Keepalived is stopped. If a connection has broken, run the script again." \
-        "If Keepalived still runs on a node, it will soon take the other nodes' VIPs, so run rollback.sh." ;;
-    esac
-  fi
-  run_hook after_stop
-  end_maintenance_mode
+}
+
+kill_keepalived_on_all_nodes_or_none() {
+  if ! keepalived_runs; then return 0; fi
+  log_description_and_run "give $KEEPALIVED_UNIT Restart=no in /run/systemd/system on ${nodes[*]}" \
+    on_nodes "${nodes[*]}" node_disable_systemd_auto_restart "$KEEPALIVED_UNIT"
+  # Kill Keepalived on all nodes at the same moment, because the last one running would take all VIPs. SIGKILL is used
+  # because Keepalived removes its addresses and LVS virtual servers when it gets SIGTERM.
+  log_description_and_run "SIGSTOP, then SIGKILL, to $KEEPALIVED_UNIT on ${nodes[*]} at the same moment" \
+    run_synchronized_on_nodes 2 "${nodes[*]}" node_suspend_and_kill_keepalived "$KEEPALIVED_UNIT" "$$-$RANDOM" "${facts[all]:-}" "${vip_keys[@]}" || case $? in
+    2) die "Keepalived still holds the VIPs. Run the script again." ;;
+    *) die "Not every node has confirmed that Keepalived is stopped. If a connection has broken, run the script again." \
+      "If Keepalived still runs on a node, it will soon take the other nodes' VIPs, so run rollback.sh." ;;
+  esac
+}
+
+finish_handover() {
+  record_end_of_maintenance_mode
   log_description_and_run "remove that Restart=no, and kill a Keepalived that is still frozen" \
     on_nodes "${nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" asleep
-  run_hook when_managed
 }
 
 # While Keepalived runs, Pacemaker has started nothing, so any state file of the plan is from an earlier migration. An
 # archived rollback.sh may leave these files, and so does an interrupted rollback.
 forget_earlier_migration() {
   local id ids stopped_ids=()
+  if [[ $dry_run == yes ]] || ! keepalived_runs; then return 0; fi
   for id in "${planned_ids[@]}"; do # A database does run, and its probe has just recorded its role.
     if [[ ${plan["agent $id"]:-} != *:@(pgsqlms|redis) ]]; then stopped_ids+=("$id"); fi
   done
@@ -94,6 +93,7 @@ forget_earlier_migration() {
   ids=$(awk '{ print $2 }' <<<"$node_output" | sort -u)
   for id in $ids; do run crm_resource --refresh --resource "$id"; done
   if [[ -n $ids ]]; then wait_until_idle; fi
+  end_standby_of_earlier_migration "$keepalived_nodes"
 }
 
 # A rollback starts Keepalived even on a node that is on standby, and the stopped cluster remembers that standby. In a
@@ -136,13 +136,12 @@ start_maintenance_mode() {
 
 end_maintenance_mode() {
   run crm_attribute --type crm_config --name maintenance-mode --update false
-  end_boot_gap
-  remove_state_files holding-still
-  wait_until_idle
+  record_end_of_maintenance_mode
 }
 
-remove_cutover_constraints() {
-  run cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
+record_end_of_maintenance_mode() {
+  end_boot_gap
+  remove_state_files holding-still
   wait_until_idle
 }
 
@@ -198,22 +197,15 @@ node_suspend_and_kill_keepalived() { # UNIT ID-OF-THIS-ATTEMPT EXPECTED-VIP-LOCA
   node_wait_until_stopped "$1"
 }
 
-finish_cutover() {
+check_adopted_vips() {
   local quiet=yes
+  if [[ $dry_run == yes ]]; then return 0; fi
   remove_vips_from_wrong_nodes_or_nics
   remove_temporary_vips_from_lo taken
   check_vips
   check_services_enabled_at_boot
   exit_if_problems_found "The groups stay pinned to their nodes until this is fixed."
   abort_on_predicted_resource_moves "The VIPs are up and stay where they are. To let them move: --step cutover,check --accept-moves."
-  remove_cutover_constraints
-  mask_keepalived
-}
-
-# Masks Keepalived's systemd unit, because reinstalling the package would enable and start it. A unit whose file is in
-# /etc cannot be masked, and only stays disabled.
-mask_keepalived() {
-  run on_nodes "${nodes[*]}" systemctl mask "$KEEPALIVED_UNIT" || true
 }
 
 # Deletes stray copies of the VIPs: addresses on a node or interface other than the one that Pacemaker uses.

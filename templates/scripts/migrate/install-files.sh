@@ -34,6 +34,7 @@ node_record_installed_file() { # PATH LIST
 }
 
 # A whole run installs all files of its plan again, which also repairs them. Single steps install only some.
-forget_installed_files() {
+begin_installation() {
+  keep_earlier_static_script
   if [[ $dry_run == no && -z ${option[step]:-} ]]; then on_nodes "${nodes[*]}" rm -f "$WORK_DIR/installed-files"; fi
 }

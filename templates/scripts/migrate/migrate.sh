@@ -1,4 +1,3 @@
-all_steps='preflight backup prepare cluster configure cutover check'
 advice='Nothing has been changed.'
 scratch= # This temporary directory is removed at exit.
 # The rollback command shown in messages. KP_WORK_DIR tells rollback.sh where the state files and backups are.
@@ -60,15 +59,8 @@ confirm_before_changes() {
   if [[ $question == *yet. && -t 0 && ${option[step]} =~ prepare|cluster|configure ]]; then
     question+=" These steps will run: ${option[step]}."
   fi
-  if [[ $changing == no && -f $0 ]]; then repeat_verdict_against_migration; fi
+  if [[ $changing == no && -n ${VERDICT_AGAINST:-} ]]; then say "Verdict: $VERDICT_AGAINST The report of kp2pcm has the reasons."; fi
   if [[ $question != *yet. ]]; then confirm "$question"; fi
-}
-
-# The verdict is read from its comment. As a variable, `kp2pcm diff` would report an accepted risk as changed code.
-repeat_verdict_against_migration() {
-  local verdict
-  verdict=$(sed -nE 's/^# Verdict +(Stay|Do not|Check)/\1/p; /^$/q' "$0")
-  if [[ -n $verdict ]]; then say "Verdict: $verdict The report of kp2pcm has the reasons."; fi
 }
 
 report_cluster_name_and_token_changes() {
@@ -150,10 +142,13 @@ distribute_rollback_script() {
   fi
 }
 
-main() {
+on_all() { run on_nodes "${nodes[*]}" "$@"; } # COMMAND...
+
+# The first page defines a function for each step, and gives their order.
+run_steps() { # "STEP..." OPTION...
   local step asked=no
-  parse_options "$@"
-  validate_option step "$all_steps"
+  parse_options "${@:2}"
+  validate_option step "$1"
   read_plan
   for_each_pcs_or_cibadmin_command cluster parse_cluster_setup_command
   take_lock_and_open_log migrate
@@ -165,7 +160,6 @@ main() {
   copy_scripts_to_temp_directory
   find_this_node
   if [[ $dry_run == yes ]]; then
-    print_listed_changes
     prepare_dry_run
   else
     find_reachable_nodes
@@ -173,7 +167,7 @@ main() {
   fi
   if ((${#reachable_nodes[@]} > 0)); then enter_update_mode_if_already_migrated; fi
   read_vips_of_all_plans
-  for step in $all_steps; do
+  for step in $1; do
     if ! is_step_selected "$step"; then continue; fi
     if [[ $step != preflight && $asked == no ]]; then
       advice='Nothing has been changed.'
@@ -185,22 +179,13 @@ main() {
     fi
     advice=$(print_advice_after_failed_step "$step")
     say "== $step"
-    run_hook "before_${step}_step"
+    case $step in prepare | cluster | configure | cutover) run_hook "${step}_checks" ;; esac
     "run_${step}_step"
-    run_hook "after_${step}_step"
-    if [[ $step == cutover ]]; then remove_unused_agents "$AGENTS"; fi
   done
   if [[ $dry_run == yes ]]; then say "This was a dry run: nothing has been changed."; else finish "Done."; fi
 }
 
-run_prepare_step() {
-  if [[ ${option[install]:-} == yes ]]; then install_packages; fi
-  run on_nodes "${nodes[*]}" systemctl enable --now pcsd.service
-  forget_installed_files
-  run_hook install_files
-}
-
-run_check_step() {
+check_result() {
   local quiet=yes
   if [[ $dry_run == yes ]]; then
     say "+ check the VIPs and the cluster"

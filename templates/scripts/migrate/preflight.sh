@@ -170,7 +170,7 @@ find_active_nodes() {
   done
 }
 
-run_preflight_step() {
+check_nodes_and_plan() {
   local resource group node text
   if [[ ${#reachable_nodes[@]} == 0 && $dry_run == yes ]]; then
     say "+ check the versions, names, packages, scripts, services, clusters and VIPs of ${nodes[*]}"

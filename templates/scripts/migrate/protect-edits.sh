@@ -1,6 +1,6 @@
 # Earlier manuals have told owners to edit these files. So migrate.sh does not overwrite an edit without being told to.
 add_hook preflight report_edited_files
-add_hook before_prepare_step stop_at_edited_files
+add_hook prepare_checks stop_at_edited_files
 
 report_edited_files() {
   local text

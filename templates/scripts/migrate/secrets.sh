@@ -43,6 +43,7 @@ escape_xml() { # TEXT
 # Writes the secrets into a copy of a CIB file. They are not passed as arguments, which every user could see with ps.
 insert_secrets() { # INPUT-FILE OUTPUT-FILE
   local text at word secret
+  if [[ $dry_run == yes ]] && ! is_update; then return 0; fi
   check_secrets
   exit_if_problems_found "The cluster has not been changed."
   text=$(<"$1")

@@ -2,22 +2,14 @@
 
 rollback_script= # This file is copied to every node.
 
-# Prints the top of migrate.sh, up to the line that sets CLUSTER_NAME, for reuse in rollback.sh and check.sh.
-print_shared_script_header() { # N (stop at the Nth line that sets CLUSTER_NAME)
-  # migrate.sh may embed a user's script that also sets CLUSTER_NAME, so the first such line is not always the end.
-  awk -v last="$1" '/^CLUSTER_NAME=/ && ++seen == last { exit } /^# Written by kp2pcm /, 0' "$0"
+# Prints the lines of the first page that rollback.sh and check.sh share. They only read plan(), and get no comments there.
+print_shared_script_header() {
+  sed -n '/^CLUSTER_NAME=/q; /^plan() {$/,/^}$/{/^  # \|^$/d}; /^# Written by kp2pcm /,$p' "$0"
 }
 
-# Prints the named sections of migrate.sh. Each section begins with the heading `# === NAME ===`. A file that is
-# embedded in migrate.sh might contain the same heading, so only the last match is used.
+# Prints those of the named parts that this script has. Each part begins with the heading `# === NAME ===`.
 print_script_sections() { # NAME...
-  local name
-  for name in "$@"; do
-    awk -v heading="# === $name =" '
-      /^# === / { inside = index($0, heading) == 1; if (inside) text = "" }
-      inside { text = text $0 "\n" }
-      END { printf "%s", text }' "$0"
-  done
+  awk -v headings=" $* " '/^# === / { inside = index(headings, " " $3 " ") } inside' <<<"$parts"
 }
 
 was_file_generated_for_this_migration() { [[ -f $1 ]] && grep -qsxF "PLAN_ID=$PLAN_ID" "$1"; } # FILE
@@ -30,15 +22,13 @@ copy_scripts_to_temp_directory() {
   here=$(dirname -- "$0")
   mkdir "$scratch/scripts"
   rollback_script=${option[rollback]:-$here/rollback.sh}
-  if was_file_generated_for_this_migration "$0"; then
-    filter_script <"$0" >"$scratch/scripts/migrate.sh"
-    print_check_script | filter_script >"$scratch/scripts/check.sh"
-    # Generate rollback.sh, unless kp2pcm already wrote one beside this script, which the user may have edited.
-    if [[ -z ${option[rollback]:-} ]] &&
-      ! { [[ -e $here/kp2pcm.sha256 ]] && was_file_generated_for_this_migration "$rollback_script"; }; then
-      rollback_script=$scratch/rollback.sh
-      print_rollback_script >"$rollback_script"
-    fi
+  # The copy of migrate.sh has its parts, and so needs no library.
+  printf '%s\n' "$(head -n "$page_length" -- "$0")" "$parts" | filter_script >"$scratch/scripts/migrate.sh"
+  print_check_script | filter_script >"$scratch/scripts/check.sh"
+  # Generate rollback.sh, unless kp2pcm already wrote one beside this script, which the user may have edited.
+  if ! has_option rollback && ! { [[ -e $here/kp2pcm.sha256 ]] && was_file_generated_for_this_migration "$rollback_script"; }; then
+    rollback_script=$scratch/rollback.sh
+    print_rollback_script >"$rollback_script"
   fi
   if was_file_generated_for_this_migration "$rollback_script"; then filter_script <"$rollback_script" >"$scratch/scripts/rollback.sh"; fi
   if was_file_generated_for_this_migration "$here/backup.sh"; then filter_script <"$here/backup.sh" >"$scratch/scripts/backup.sh"; fi
@@ -48,8 +38,6 @@ check_rollback_script() {
   if [[ ${option["no-rollback"]:-} == yes || $changing == yes ]] || ! is_step_selected cutover; then return 0; fi
   if was_file_generated_for_this_migration "$rollback_script"; then
     bash -n "$rollback_script" || problem "The rollback script has a syntax error. See above."
-  elif [[ -z ${option[rollback]:-} ]]; then
-    problem "This script cannot write rollback.sh, because bash reads it from a pipe. Save it to a file and run that."
   elif [[ ! -r $rollback_script ]]; then
     problem "$rollback_script does not exist. Without --rollback, this script writes its own rollback script."
   else

@@ -3,7 +3,6 @@
 # resource no-accept would cut such a VIP off.
 add_hook before_stop compare_drop_rules_with_plan
 add_hook preflight compare_drop_rules_before_update
-add_hook when_managed remove_unplanned_drop_rules
 
 # Has the key "NODE ADDRESS" if the node's firewall drops all packets to that address now.
 declare -A dropped_now=()

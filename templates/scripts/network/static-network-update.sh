@@ -1,7 +1,6 @@
 # An update deletes the static addresses, routes and rules that only the earlier plan has. The script on each node lists
 # them, so the prepare step keeps a copy of that script until they are deleted.
 add_hook preview preview_static_entries
-add_hook before_prepare_step keep_earlier_static_script
 add_hook update_recorded delete_former_static_entries
 
 keep_earlier_static_script() {
@@ -28,8 +27,8 @@ print_planned_static_script() { # NODE
   (
     wanted_node=$1
     # shellcheck disable=SC2317 # the hook calls it
-    install_file() { if [[ $1 == */kp2pcm-static-network && $3 == "$wanted_node" ]]; then cat >&3; fi; }
-    dry_run=yes log_file=/dev/null run_hook install_files 3>&1 >/dev/null
+    install_file() { if [[ $1 == */kp2pcm-static-network && $3 == "$wanted_node" ]]; then cat >&3; else cat >/dev/null; fi; }
+    dry_run=yes log_file=/dev/null run_hook planned_files 3>&1 >/dev/null
   )
 }
 

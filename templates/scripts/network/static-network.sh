@@ -1,6 +1,5 @@
 # kp2pcm-static-network.service keeps the static addresses, routes and rules. It is enabled before Keepalived is
 # disabled, so that a node has these entries after a boot at any moment.
-add_hook groups_pinned start_static_network
 add_hook update_recorded start_static_network
 
 start_static_network() {

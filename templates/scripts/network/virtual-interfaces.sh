@@ -28,7 +28,6 @@ check_virtual_interface() { # VIP-RESOURCE NODE ERROR-MESSAGE
 }
 
 add_hook simulate_options print_options_to_simulate_running_vips
-add_hook after_stop move_vips_off_vmac_interfaces
 
 # Prints crm_simulate options that mark the VIPs on Keepalived's VMAC interfaces as running. Without these options, the
 # simulation would treat those VIPs as stopped, because Pacemaker looks for them on the base interface, such as eth0.

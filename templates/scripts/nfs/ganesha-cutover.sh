@@ -1,6 +1,4 @@
 # Does for the running nfs-ganesha what its drop-in does at a start, so that its clients keep their locks at a move.
-add_hook before_handover share_ganesha_state
-add_hook when_managed share_ganesha_state_again # An update reaches only this hook.
 
 share_ganesha_state_again() {
   if [[ $dry_run == yes ]]; then return 0; fi

@@ -1,7 +1,5 @@
 # Hands the running NFS server to Pacemaker without a restart.
 add_hook simulate_options print_options_to_simulate_stopped_nfs
-add_hook after_stop take_over_nfs_server
-add_hook when_managed configure_nfs_nodes
 
 # True if the nfsserver agent lacks the parameter nfs_server_scope (resource-agents before 4.10), so pcs refuses it.
 nfsserver_lacks_scope_parameter() {

@@ -1,6 +1,5 @@
 # Checks that Pacemaker can take over the NFS server while it runs. These checks are read-only.
 add_hook preflight check_nfs_server
-add_hook before_handover check_nfs_disks_again
 
 check_nfs_server() {
   local id active directory exports=()

@@ -1,6 +1,3 @@
-add_hook before_return move_nfs_state_to_local_disk return_nfs_server_to_systemd
-add_hook at_end warn_if_nfs_state_on_shared_disk
-
 return_nfs_server_to_systemd() {
   local active
   local -A nfs

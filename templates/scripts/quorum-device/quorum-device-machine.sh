@@ -3,7 +3,6 @@
 # is missing and restarts nothing, because the machine may serve other clusters.
 add_hook more_ports list_ports_of_quorum_device
 add_hook more_questions confirm_preparation_of_device
-add_hook before_cluster_step prepare_quorum_device
 device_preparation=open # This becomes `confirmed`, and then `done`.
 
 list_ports_of_quorum_device() {

@@ -1,7 +1,5 @@
 # corosync.conf has the name of the quorum device, because pcs logs in by that name. A node that boots alone must get
 # the vote without DNS, which may itself depend on a VIP. Each run asks DNS again.
-add_hook preview pin_quorum_device
-add_hook cluster_started pin_quorum_device
 
 pin_quorum_device() { has_device_of_administrator || run on_nodes "${nodes[*]}" node_pin_quorum_device "$device_host"; }
 

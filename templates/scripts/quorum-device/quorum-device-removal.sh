@@ -2,7 +2,6 @@
 # device that the administrator has added stays. The removal follows the configure step, so that the cluster already has
 # the quorum policy of the new plan when it loses the vote.
 add_hook preview remove_unplanned_quorum_device
-add_hook after_configure_step remove_unplanned_quorum_device_unless_dry_run
 
 # Prints the settings of the cluster's present quorum device as NAME=VALUE, or nothing.
 read_configured_device_settings() {
@@ -12,7 +11,7 @@ read_configured_device_settings() {
 read_configured_device_host() { read_configured_device_settings | sed -n 's/^host=//p'; }
 
 # The preview of a dry run has already printed the commands.
-remove_unplanned_quorum_device_unless_dry_run() { if [[ $dry_run == no ]]; then remove_unplanned_quorum_device; fi; }
+remove_former_quorum_device() { if [[ $dry_run == no ]]; then remove_unplanned_quorum_device; fi; }
 
 remove_unplanned_quorum_device() {
   local host

@@ -7,8 +7,7 @@ needs_debian_packages corosync-qdevice
 needs_fedora_packages corosync-qdevice
 add_hook more_usage print_quorum_device_usage
 add_hook preflight check_quorum_device_host
-add_hook preview set_up_quorum_device
-add_hook cluster_started set_up_quorum_device
+add_hook preview preview_quorum_device
 device_password=
 
 print_quorum_device_usage() {
@@ -232,6 +231,13 @@ renew_device_certificates() {
     return 0
   done
   run on_nodes "${nodes[*]}" node_restart_corosync_qdevice || true
+}
+
+# A dry run prints these commands in its step.
+preview_quorum_device() {
+  if has_option dry-run; then return 0; fi
+  pin_quorum_device
+  set_up_quorum_device
 }
 
 set_up_quorum_device() {

@@ -1,6 +1,5 @@
 # Marks the running primary of each database as current before the rule for the Promoted role takes effect. Otherwise
 # Pacemaker would demote it. From then on, ocf:kp2pcm:replica-guard keeps the marks up to date.
-add_hook before_handover mark_adopted_primaries
 add_hook before_update mark_adopted_primaries
 add_hook before_update_simulation mark_primaries_in_simulation
 add_hook after_update_simulation remember_restarted_primaries

@@ -1,8 +1,5 @@
 # Hands each followed clone to Pacemaker, which adopts the running servers in their current roles. Until Keepalived has
 # stopped, maintenance mode keeps the clone unmanaged.
-add_hook before_handover probe_followed_clones
-# This runs after the handover, to keep the time without failover short. The groups are still pinned to their nodes.
-add_hook when_managed take_servers_from_systemd
 
 # Keepalived may have changed the roles since the configure step, so Pacemaker probes the servers again. A probe also
 # sets the promotion scores, without which Pacemaker would demote the primary.
@@ -30,6 +27,7 @@ probe_followed_clones() {
   exit_if_problems_found "Keepalived has not been touched. pcs status --full shows what the agent has found."
 }
 
+# This runs after the handover, to keep the time without failover short. The groups are still pinned to their nodes.
 take_servers_from_systemd() {
   local clone node unit
   if [[ $dry_run == yes ]]; then

@@ -1,7 +1,6 @@
 # Releases each followed clone before Keepalived starts. The servers keep running in their current roles.
 add_hook more_usage print_replication_usage
 add_hook rollback_checks refuse_moves_to_replicas
-add_hook before_return announce_moves_to_replicas release_followed_clones
 
 print_replication_usage() {
   echo '  --accept-moves      continue even if Keepalived will move VIPs away from the primary'

@@ -1,6 +1,4 @@
 # During a rollback, this part hands FIFOs, VMAC interfaces and routes from the resource agents back to Keepalived.
-add_hook before_return return_network_setup_to_keepalived
-add_hook after_return remove_no_accept_rules
 
 return_network_setup_to_keepalived() {
   local id word words interfaces='' fifos=()

@@ -107,27 +107,34 @@ delete_manual_move_constraints() {
     "//rsc_location[starts-with(@id,\"cli-\")][contains(\" ${planned_ids[*]} $earlier_ids \",concat(\" \",@rsc,\" \"))]"
 }
 
-# Turns Pacemaker's maintenance mode on, so that the VIPs stay up when the rollback stops the cluster.
-enter_maintenance_for_rollback() {
-  local node strays=asleep
-  if [[ -n $own_resources ]]; then
-    write_state_file holding-still
-    copy_state_files_to_nodes
+on_member() { run on_node "$control_node" "$@"; } # COMMAND...
+
+cluster_runs() { [[ -n $control_node ]]; }
+cluster_runs_plan() { [[ -n $control_node && -n $own_resources ]]; }
+
+begin_handover() {
+  if [[ -z $own_resources ]]; then return 0; fi
+  say "The handover takes some seconds. If this script is killed now, run it again before you reboot a node."
+  begin_boot_gap handover
+  write_state_file holding-still
+  copy_state_files_to_nodes
+}
+
+strays=asleep # This kind of Keepalived is killed before Keepalived starts.
+
+let_pacemaker_settle() {
+  if [[ $dry_run == yes ]] || is_in_maintenance_mode; then return 0; fi
+  strays=any # Pacemaker still manages the VIPs, so kill any Keepalived that somebody has started beside it.
+  # Undo any `pcs resource move` now, while Pacemaker can move the VIPs without downtime (allow-migrate). Otherwise
+  # Keepalived would move them back to their preferred nodes after the rollback, with downtime.
+  if on_node "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
+    delete_manual_move_constraints
   fi
-  if [[ -n $control_node && -n $own_resources ]]; then
-    if [[ $dry_run == no ]] && ! is_in_maintenance_mode; then
-      strays=any # Pacemaker still manages the VIPs, so kill any Keepalived that somebody has started beside it.
-      # Undo any `pcs resource move` now, while Pacemaker can move the VIPs without downtime (allow-migrate). Otherwise
-      # Keepalived would move them back to their preferred nodes after the rollback, with downtime.
-      if on_node "$control_node" cibadmin --query --xpath '//nvpair[@name="allow-migrate"]' >/dev/null 2>&1; then
-        delete_manual_move_constraints
-      fi
-      run on_node "$control_node" crm_resource --wait --timeout=30 || true
-    fi
-    run on_node "$control_node" crm_attribute --type crm_config --name maintenance-mode --update true
-    # Wait for running actions to end. Ignore a timeout, because maintenance mode can block pending actions forever.
-    run on_node "$control_node" crm_resource --wait --timeout=30 || true
-  fi
+  on_member crm_resource --wait --timeout=30 || true
+}
+
+pause_nodes_outside_of_cluster() {
+  local node
   for node in "${reachable_nodes[@]}"; do
     if is_online "$node"; then continue; fi
     if [[ -z $own_resources || " ${facts["$node resource"]:-} " != *" ${own_resources%% *} "* ]]; then continue; fi
@@ -135,8 +142,13 @@ enter_maintenance_for_rollback() {
       problem "The stored cluster configuration on $node could not be changed. The cluster no longer starts at boot" \
         "there. Run this script again before you start the cluster on that node."
   done
-  run on_nodes "${reachable_nodes[*]}" node_remove_agent_state_files '*'
-  run on_nodes "${reachable_nodes[*]}" node_kill_keepalived "$KEEPALIVED_UNIT" "$strays"
+}
+
+end_what_could_take_vips() {
+  on_all node_remove_agent_state_files '*'
+  on_all node_kill_keepalived "$KEEPALIVED_UNIT" "$strays"
+  # Query the nodes again, because VIPs may have moved before maintenance mode began.
+  if [[ $dry_run == no ]]; then collect_node_facts; fi
 }
 
 # Turns maintenance mode on in the CIB file of a node that is currently not in the cluster. Otherwise Pacemaker would
@@ -156,43 +168,32 @@ node_set_maintenance_mode_in_cib_file() { # CONTROL-NODE
   fi
 }
 
-remove_plan_or_shut_down_cluster() {
-  case $cluster_choice in
-    keep)
-      if [[ -n $own_resources && -z $control_node ]]; then return 0; fi
-      if [[ -n $control_node && (-n $own_resources || -e $WORK_DIR/holding-still) ]]; then
-        remove_plan "$control_node"
-        run on_node "$control_node" crm_attribute --type crm_config --name maintenance-mode --update false
-      fi
-      remove_state_files plan pushed removing-plan holding-still
-      say "The cluster keeps running without the VIPs. Its properties stay as they were set."
-      ;;
-    stop)
-      # Stop the cluster. pcs fails if a node is unreachable, so fall back to systemctl on the reachable nodes.
-      if [[ -n $control_node ]]; then
-        delete_manual_move_constraints
-        run_hook before_cluster_stop
-        run on_node "$control_node" pcs cluster stop --all ||
-          run on_nodes "${reachable_nodes[*]}" systemctl stop pacemaker.service corosync.service
-      fi
-      run on_nodes "${reachable_nodes[*]}" pcs cluster disable
-      # Delete the marker file `holding-still`, which tells migrate.sh that a kp2pcm script left maintenance mode on.
-      # Keep it while resources are only partly deleted from the CIB, so that migrate.sh can finish deleting them.
-      if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
-      say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
-      ;;
-    destroy)
-      run_hook before_cluster_stop
-      run on_nodes "${reachable_nodes[*]}" pcs cluster destroy
-      remove_state_files made-cluster making-cluster plan pushed removing-plan holding-still
-      say "The cluster has been destroyed."
-      ;;
-  esac
-  # Without a cluster, no agent needs its state. This also stops kp2pcm's watcher daemon, which Pacemaker has left running.
-  if [[ $cluster_choice != keep ]]; then run on_nodes "${reachable_nodes[*]}" node_remove_all_agent_states; fi
-  if [[ $cluster_choice != keep && -e $WORK_DIR/quorum-device ]]; then # corosync-qdevice 3.0.1 exits with 1 at a stop.
-    run on_nodes "${reachable_nodes[*]}" sh -c 'systemctl reset-failed corosync-qdevice.service || true'
+remove_plan_from_cluster() {
+  if [[ -n $own_resources ]] && ! cluster_runs; then return 0; fi
+  if cluster_runs && [[ -n $own_resources || -e $WORK_DIR/holding-still ]]; then
+    remove_plan "$control_node"
+    on_member crm_attribute --type crm_config --name maintenance-mode --update false
   fi
+  remove_state_files plan pushed removing-plan holding-still
+  say "The cluster keeps running without the VIPs. Its properties stay as they were set."
+}
+
+forget_cluster() {
+  if [[ $cluster_choice == stop ]]; then
+    # Delete the marker file `holding-still`, which tells migrate.sh that a kp2pcm script left maintenance mode on.
+    # Keep it while resources are only partly deleted from the CIB, so that migrate.sh can finish deleting them.
+    if [[ -n $own_resources && ! -e $WORK_DIR/removing-plan ]]; then remove_state_files holding-still; fi
+    say "The cluster is stopped${own_resources:+, in maintenance mode}. To migrate again, run migrate.sh."
+  elif [[ $cluster_choice == destroy ]]; then
+    remove_state_files made-cluster making-cluster plan pushed removing-plan holding-still
+    say "The cluster has been destroyed."
+  fi
+  # Without a cluster, no agent needs its state. This also stops kp2pcm's watcher daemon, which Pacemaker has left running.
+  if [[ $cluster_choice != keep ]]; then on_all node_remove_all_agent_states; fi
+  if [[ $cluster_choice != keep && -e $WORK_DIR/quorum-device ]]; then # corosync-qdevice 3.0.1 exits with 1 at a stop.
+    on_all sh -c 'systemctl reset-failed corosync-qdevice.service || true'
+  fi
+  remove_agent_states "${planned_ids[@]}" "${earlier_resources[@]}"
 }
 
 node_remove_all_agent_states() { node_name_agent_states '' '' && rm -rf "${state_folder:?}"/*; }

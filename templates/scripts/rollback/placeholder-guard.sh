@@ -1,6 +1,5 @@
 # If several nodes hold VIPs, a starting Keepalived can take a VIP from another node. rollback.sh then removes the
 # placeholder there. This part leaves a guard on each node, which does that even if the script has lost its connection.
-add_hook placeholders_added start_placeholder_guard
 add_hook rollback_checks warn_if_guard_lacks_ping
 
 warn_if_guard_lacks_ping() {

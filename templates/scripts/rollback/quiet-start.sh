@@ -3,8 +3,6 @@
 # - Keepalived would run notify_backup, and notify_master only seconds later, so services would be down in between.
 # - The node that starts first would take the VIPs of a node whose Keepalived starts late.
 # It also skips vrrp_startup_delay, during which failover would be impossible.
-add_hook before_return suppress_notify_scripts_at_start
-add_hook holders_started restore_notify_scripts
 add_hook displaced_group find_displaced_group
 
 # held_before[NODE] lists the VIPs that the node held when the rollback turned its notify scripts off.

@@ -87,10 +87,14 @@ node_start_keepalived_when_all_ready() { # UNIT ID-OF-THIS-ATTEMPT
   timeout 2 attrd_updater --private --name kp-rollback --update "$2" &>/dev/null || true
 }
 
+vips_to_return=() # The VIPs that were up before Keepalived started.
+
 # Starts Keepalived at the same moment on all nodes that hold a VIP. A node that started first would hear no adverts and
 # take all VIPs. Priorities hardly prevent that: a node with priority 100 waits only 0.2 s longer than one with 150.
-start_keepalived_on_active_nodes() {
+# shellcheck disable=SC2120 # only a plan with several groups has the argument
+start_keepalived_on_active_nodes() { # [FUNCTION, which gets each node, and its VIPs on lo with their interfaces]
   local node resource key place room started=
+  vips_to_return=("${!holders[@]}" "${!placeholders[@]}")
   for node in "${reachable_nodes[@]}"; do
     room=()
     if [[ " ${holders[*]} ${placeholders[*]} " != *" $node "* ]] || runs_keepalived "$node"; then continue; fi
@@ -108,14 +112,16 @@ start_keepalived_on_active_nodes() {
       done
     done
     if ((${#room[@]} > 0)); then run on_node "$node" node_move_vips_to_lo "${room[@]}"; fi
-    run_hook placeholders_added "$node" "${room[@]}"
+    "${1:-:}" "$node" "${room[@]}"
     started+="$node "
   done
-  if [[ -z $started ]]; then return 0; fi
-  if ! log_description_and_run "start $KEEPALIVED_UNIT at the same moment on ${started% }" \
+  if [[ -n $started ]] && ! log_description_and_run "start $KEEPALIVED_UNIT at the same moment on ${started% }" \
     run_synchronized_on_nodes 1 "$started" node_start_keepalived_when_all_ready "$KEEPALIVED_UNIT" "$$-$RANDOM"; then
     warn "Keepalived has not started on all nodes. The placeholders on lo serve the VIPs until a node takes them."
   fi
+  wait_for_keepalived_vips "${vips_to_return[@]}" ||
+    warn "Keepalived runs, but has not taken ${missing_vips% } on exactly one node. Is it in FAULT? Starting it on the" \
+      "other nodes now."
 }
 
 missing_vips=  # The VIPs that are down or active on several nodes. wait_for_keepalived_vips sets this variable.
@@ -150,24 +156,16 @@ wait_for_keepalived_vips() { # RESOURCE...
 
 elections_end=0 # By this value of SECONDS, a Keepalived that hears no adverts has become MASTER.
 
-# Starts Keepalived on the active nodes first, so that the VIPs stay where they are, and then on the other nodes.
-return_vips_to_keepalived() {
-  local node resource up=("${!holders[@]}" "${!placeholders[@]}") start=(systemctl start)
+start_keepalived_on_all_nodes() {
+  local node resource start=(systemctl start)
   if [[ -n ${plan[balancers]} ]]; then start=(node_start_lvs_without_failed_servers systemctl start); fi
-  remove_disk_guards
-  run on_nodes "${reachable_nodes[*]}" node_unmask_keepalived "$KEEPALIVED_UNIT"
-  start_keepalived_on_active_nodes
-  wait_for_keepalived_vips "${up[@]}" ||
-    warn "Keepalived runs, but has not taken ${missing_vips% } on exactly one node. Is it in FAULT? Starting it on the" \
-      "other nodes now."
-  run_hook holders_started # At this point, Keepalived has been started on the active nodes.
   for node in "${reachable_nodes[@]}"; do
     if should_keepalived_run "$node"; then run on_node "$node" "${start[@]}" "$KEEPALIVED_UNIT" || true; fi
     if has_unit_property_in_backup "$node" UnitFileState=enabled; then run on_node "$node" systemctl enable "$KEEPALIVED_UNIT" || true; fi
   done
   elections_end=$((SECONDS + TAKEOVER + 1))
   end_boot_gap
-  if wait_for_keepalived_vips "${up[@]}"; then return 0; fi
+  if wait_for_keepalived_vips "${vips_to_return[@]}"; then return 0; fi
   for resource in "${named_vips[@]}"; do
     if [[ " $missing_vips" != *" ${plan["address $resource"]} "* ]]; then continue; fi
     # A split brain does not stop the rollback, because Keepalived has the VIP. verify_rollback reports it.
@@ -227,7 +225,9 @@ report_stopped_rollback() {
   alert "Fix the cause and run rollback.sh again. It continues from here."
 }
 
-main() {
+on_all() { run on_nodes "${reachable_nodes[*]}" "$@"; } # COMMAND...
+
+begin_rollback() { # OPTION...
   local name
   parse_options "$@"
   validate_option without "${nodes[*]}"
@@ -236,7 +236,6 @@ main() {
   trap '' HUP PIPE
   take_lock_and_open_log rollback
   if [[ $dry_run == yes ]]; then
-    print_listed_changes
     read_vips_of_all_plans
     fake_cluster_state_for_dry_run
   else
@@ -263,23 +262,9 @@ main() {
     # check.sh advises the rerun with these options.
     write_state_file rollback-begun "$(for name in keep-cluster destroy-cluster accept-losses; do printf %s "${option[$name]:+ --$name}"; done)"
   fi
-  say "== maintenance mode"
-  run_hook before_maintenance
-  if [[ -n $own_resources ]]; then
-    say "The handover takes some seconds. If this script is killed now, run it again before you reboot a node."
-    begin_boot_gap handover
-  fi
-  enter_maintenance_for_rollback
-  # Query the nodes again, because VIPs may have moved before maintenance mode began.
-  if [[ $dry_run == no ]]; then collect_node_facts; fi
-  say "== start Keepalived"
-  run_hook before_return
-  return_vips_to_keepalived
-  run_hook after_return
-  say "== $cluster_choice the cluster"
-  remove_plan_or_shut_down_cluster
-  remove_agent_states "${planned_ids[@]}" "${earlier_resources[@]}"
-  run_hook at_end
+}
+
+finish_rollback() {
   remove_state_files cutover-begun
   remove_unused_agents ''
   if [[ $dry_run == no ]]; then verify_rollback; else say "This was a dry run: nothing has been changed."; fi

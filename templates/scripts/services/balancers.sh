@@ -100,8 +100,6 @@ disable_real_server_checker() { # NODE
   fi
 }
 
-add_hook before_return stop_real_server_checks
-
 stop_real_server_checks() {
   local node file=/etc/keepalived/keepalived-checker.conf
   for node in ${plan[balancers]}; do

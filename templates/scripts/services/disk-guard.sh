@@ -1,7 +1,5 @@
 # While the cluster mounts a shared disk, these drop-ins keep systemd from starting a unit that would do harm.
 # An archived rollback.sh may leave them. So they let the unit start during a rollback, and after it.
-add_hook before_handover remove_disk_guards # An aborted cutover may have to enable Keepalived again.
-add_hook when_managed guard_disks_from_keepalived keep_units_from_starting_without_disks
 
 # Somebody may remove the mask. Keepalived would hear no adverts and become MASTER, and its notify script would mount
 # the disk on a second node.

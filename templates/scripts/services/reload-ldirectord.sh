@@ -1,9 +1,6 @@
 # This part lets ldirectord load the file of an update.
 LDIRECTORD_FILE=/etc/ha.d/ldirectord-kp2pcm.cf
 
-add_hook before_prepare_step copy_loaded_ldirectord_files
-add_hook after_prepare_step reload_ldirectord
-
 # After an interrupted update, the existing copy is still the file that ldirectord has loaded.
 copy_loaded_ldirectord_files() {
   if [[ ${changing:-no} == no ]]; then return 0; fi

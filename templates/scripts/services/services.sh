@@ -85,8 +85,6 @@ node_resolve_unit_alias() { # NAME
   { grep -lsE "^Alias=(.* )?${1//./\\.}( |$)" {/etc,/usr/lib,/lib}/systemd/system/*.service || true; } | sed 's#.*/##;q'
 }
 
-add_hook at_end remove_pacemaker_drop_ins_of_services reenable_systemd_units
-
 remove_pacemaker_drop_ins_of_services() {
   local node
   for node in "${reachable_nodes[@]}"; do

@@ -17,9 +17,7 @@ check_needs_of_real_server_checkers() {
 
 # The unit conflicts with keepalived.service, so it starts only when that is dead. It must run before Pacemaker runs the
 # check that tests it, which would stop the VIPs.
-add_hook after_stop start_real_server_checkers
 add_hook before_update start_real_server_checkers
-add_hook after_stop adopt_checks_after_late_start
 
 start_real_server_checkers() {
   if [[ ${plan[balanced_by]} != keepalived ]]; then return 0; fi
@@ -103,8 +101,6 @@ node_list_real_servers() { # FILE
 
 # A reload keeps the connections and the persistence of the real servers that stay. But a Keepalived that cannot load
 # the new file ends, so the nodes take turns, and those with VIPs come last. A stopped checker is started in its turn.
-add_hook after_prepare_step reload_real_server_checkers
-
 reload_real_server_checkers() {
   local node idle='' active=''
   if [[ ${changing:-no} == no || ${plan[balanced_by]} != keepalived ]]; then return 0; fi

@@ -17,8 +17,6 @@ check_tested_units_run() {
 }
 
 add_hook preview announce_handover_of_units
-# Units are disabled only once Pacemaker manages them, so that a node that boots earlier still starts its services.
-add_hook when_managed hand_units_over_to_pacemaker
 
 announce_handover_of_units() {
   local node unit
@@ -33,6 +31,7 @@ is_unit_enabled() { # NODE UNIT
   [[ $(on_node "$1" systemctl show --property=UnitFileState "$2") == UnitFileState=enabled ]]
 }
 
+# Units are disabled only once Pacemaker manages them, so that a node that boots earlier still starts its services.
 hand_units_over_to_pacemaker() {
   local node unit
   for node in "${nodes[@]}"; do

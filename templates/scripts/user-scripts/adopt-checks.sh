@@ -3,7 +3,6 @@
 # 1. The simulation of the cutover applies the weights.
 # 2. The notify agent learns which nodes are in FAULT.
 # 3. `rise` and `fall` apply from the first run after the cutover, so that one failed run takes no VIP down.
-add_hook before_handover adopt_check_results
 add_hook current_checks list_adopted_checks
 
 adopted_checks=() # The node attributes that have a current value on every node that runs their check.

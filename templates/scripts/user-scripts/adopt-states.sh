@@ -1,6 +1,5 @@
 # Tells the notify agent which nodes are MASTER and BACKUP, so that it does not rerun the scripts that Keepalived ran.
 # The agent itself changes BACKUP to FAULT if a check bans the group from the node.
-add_hook after_stop initialize_notify_agent_states
 add_hook update_recorded initialize_notify_agent_states
 
 initialize_notify_agent_states() {

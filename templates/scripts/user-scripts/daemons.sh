@@ -1,4 +1,3 @@
-add_hook groups_pinned move_daemons_out_of_keepalived_cgroup
 add_hook before_kill node_save_daemons_from_kill
 
 # Moves daemons that Keepalived's scripts have started (such as haproxy) out of Keepalived's cgroup. They would

@@ -1,6 +1,5 @@
 # This part makes the copies of the scripts that stop Keepalived. The text of a script never leaves its node.
 add_hook preflight check_scripts_can_be_copied
-add_hook install_files install_script_copies
 
 check_scripts_can_be_copied() { for_each_script_copy check_script_can_be_copied; }
 

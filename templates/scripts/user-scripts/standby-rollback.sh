@@ -1,8 +1,5 @@
 # A node that a script has put on standby stays out after the rollback, as if the script had stopped Keepalived.
-add_hook before_maintenance wait_for_postponed_standbys
-add_hook before_return record_nodes_that_stay_out
 add_hook stays_out does_node_stay_out
-add_hook at_end remove_script_copies
 
 # In a node's first minute, a script that asks for a standby only loses its result. Under Keepalived, it would stop the
 # Keepalived that must take that node's VIPs over. So the cluster must first decide whether the node stays.

@@ -1,8 +1,7 @@
 # This part stores the secrets of commands on each node, where the agents read them. Secrets that the plan no longer
 # needs stay until the rollback, so that an update can be undone.
-add_hook install_files store_secrets_of_commands
 add_hook fill_file node_put_commands_into_checker_file
-add_hook before_configure_step stop_without_stored_secrets
+add_hook configure_checks stop_without_stored_secrets
 
 store_secrets_of_commands() {
   log_description_and_run "copy the passwords of commands from keepalived.conf to $SECRETS_DIR on each node" \

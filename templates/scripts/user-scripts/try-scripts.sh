@@ -1,7 +1,6 @@
 # This part finds check and notify scripts that would cause downtime at the cutover. It runs before Keepalived stops.
 add_hook before_stop run_check_scripts_once
 add_hook preflight report_inherited_settings report_checks_that_ask_systemd try_checks_that_update_adds
-add_hook when_managed wait_for_first_check_results
 
 # Runs each track script on every node, and compares the results with what the plan assumes. This also finds a script
 # that works only under Keepalived. After the cutover, such a script would fail and Pacemaker would stop the VIPs.

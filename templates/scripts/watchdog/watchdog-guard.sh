@@ -2,9 +2,9 @@
 # reads its settings only together with Corosync. It resets a node that loses quorum, as can happen while nodes or votes
 # change. A running cluster therefore keeps its watchdog, its nodes, its quorum device and its timeouts.
 add_hook preflight refuse_change_of_watchdog
-add_hook before_prepare_step refuse_change_of_watchdog_without_preflight
-add_hook before_cluster_step refuse_change_of_watchdog_without_preflight
-add_hook before_configure_step refuse_change_of_watchdog_without_preflight
+add_hook prepare_checks refuse_change_of_watchdog_without_preflight
+add_hook cluster_checks refuse_change_of_watchdog_without_preflight
+add_hook configure_checks refuse_change_of_watchdog_without_preflight
 
 refuse_change_of_watchdog() {
   local node found text wanted

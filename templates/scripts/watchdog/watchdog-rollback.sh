@@ -1,8 +1,5 @@
 # This part stops a cluster that is fenced by watchdog, and switches sbd off. A cluster that is kept also keeps sbd.
 add_hook rollback_checks refuse_rollback_that_resets_node
-add_hook before_maintenance prepare_watchdog_for_rollback
-add_hook before_cluster_stop stop_pacemaker_on_all_nodes
-add_hook at_end finish_watchdog_rollback
 
 refuse_rollback_that_resets_node() {
   local node

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import { renderConfigurationXml } from '../../../src/emit/targets/cib.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
+import { allowEdits } from '../../script-loader.ts';
 import { normaliseCib } from '../targets/cib-content.ts';
 import { applyManualChangeToCib } from './changed-by-hand.ts';
 import { type Event, type Step, translateSetup } from './random-chain.ts';
@@ -70,7 +71,7 @@ class FileCluster {
   /** Runs the `configure` step of the plan's migrate.sh. Stubs replace the commands that would run on the nodes. */
   async runConfigureStep(plan: Plan, killBefore = '. 0', after = ''): Promise<Run> {
     const [script] = renderMigrationScripts(plan, ['migrate.sh']);
-    const text = (script?.text ?? '').replace(
+    const text = allowEdits(script?.text ?? '').replace(
       /\nmain "\$@"\n$/,
       () => `\n${stubFunctions}\nmain "$@"\n${after}\n`,
     );

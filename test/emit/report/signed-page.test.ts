@@ -42,7 +42,7 @@ test('the runbook lists what to keep for a later rollback, and what to do if mig
     expect(later).toContain(kept);
   const rows = text.split('| Stopped in |')[1]?.split('\n\n')[0] ?? '';
   const [migrate] = renderMigrationScripts(planNodes(renderVrrpPair()).plan, ['migrate.sh']);
-  const [, steps = ''] = /all_steps='([a-z ]+)'/.exec(migrate?.text ?? '') ?? [];
+  const [, steps = ''] = /run_steps '([a-z ]+)'/.exec(migrate?.text ?? '') ?? [];
   expect(steps.split(' ').length).toBeGreaterThan(5);
   for (const step of steps.split(' ')) expect(rows).toMatch(new RegExp(`^\\|.*\\b${step}\\b.*\\|`, 'm'));
 });

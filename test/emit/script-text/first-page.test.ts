@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { scriptNames } from '../../../src/emit/output-files.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
@@ -14,16 +13,19 @@ const getScriptHeaderComment = (plan: Plan) => emitMigrateScript(plan).split('\n
 
 const simple = planNodes(renderVrrpPair(), { agents: 'standard' }).plan;
 
-it('the header of migrate.sh lists the steps in the order in which the script runs them', () => {
-  const listed = getScriptHeaderComment(simple).match(/(?<=^# \d\. )[a-z]+/gm);
-  expect(emitMigrateScript(simple)).toContain(`\nall_steps='${listed?.join(' ')}'\n`);
+const getPage = (plan: Plan) => emitMigrateScript(plan).split('\n# Below this line')[0] ?? '';
+
+it('the page of migrate.sh has the steps in the order in which the script runs them', () => {
+  const page = getPage(simple);
+  expect(page.match(/(?<=^# )\d(?=\. )/gm)?.join('')).toBe('1234567');
+  expect(page).toContain(`run_steps '${page.match(/(?<=^run_)[a-z]+(?=_step\(\))/gm)?.join(' ')}' `);
 });
 
-it('the header of migrate.sh says whether it installs resource agents', () => {
-  expect(getScriptHeaderComment(simple)).not.toContain(' /usr/lib/ocf');
-  expect(getScriptHeaderComment(planNodes(renderVrrpPair(), { agents: 'fast' }).plan)).toMatch(
-    / \/usr\/lib\/ocf\/resource\.d\/kp2pcm\/vip\s/,
-  );
+it('the page of migrate.sh has only the agents and the steps that the plan needs', () => {
+  const optional = /install_file \/usr\/lib\/ocf\/resource\.d\/kp2pcm\/vip |set_up_quorum_device|with_sbd/g;
+  expect(getPage(simple).match(optional)).toBeNull();
+  const options = { agents: 'fast', quorumDevice: 'qnetd', fencing: 'watchdog' } as const;
+  expect(getPage(planNodes(renderVrrpPair(), options).plan).match(optional)).toHaveLength(3);
 });
 
 it('the header of migrate.sh explains how the location scores relate to the priorities', () => {
@@ -39,23 +41,6 @@ it('the explanation of the scores names the groups that have an addition, if not
   const script = emitMigrateScript(planNodes({ lb1: one.lb1 + other.lb1, lb2: one.lb2 + other.lb2 }).plan);
   expect(script).toMatch(/VI_1 prefers lb1=150 .*VI_2 prefers lb1=1150 /s);
   expect(script).toContain("is Keepalived's priority, + 1000 for VI_2. ");
-});
-
-it.each(scriptNames)('the list of parts in %s has each part once, and begins where main() is', (name) => {
-  const [{ text = '' } = {}] = renderMigrationScripts(getFixturePlan('start/haproxy-pair'), [name]);
-  const [, start, list = ''] = /^# Begin at main\(\) in the part (\w+).*\n([\s\S]*?)^# ---/m.exec(text) ?? [];
-  const listed = list
-    .replaceAll(/^#.{27}| \(.*\)/gm, '')
-    .trim()
-    .split(/,?\n|, /);
-  // The embedded scripts have parts of their own.
-  const code = text.replaceAll(/<<'KP2PCM_END_OF_FILE'\n[\s\S]*?^KP2PCM_END_OF_FILE$/gm, '');
-  const parts = code
-    .split(/^# === /m)
-    .slice(1)
-    .map((part) => ({ title: part.split(' =')[0], part }));
-  expect(listed.sort()).toEqual(parts.map(({ title }) => title).sort());
-  expect(parts.flatMap(({ title, part }) => (part.includes('\nmain() {') ? title : []))).toEqual([start]);
 });
 
 it('migrate.sh refers to no file of an output directory, except to MIGRATION.md with a way to get it', () => {

@@ -1,38 +1,44 @@
 import { expect, it } from 'vitest';
-import { emitArtefacts } from '../../../src/emit/artefacts.ts';
+import { libraryName } from '../../../src/emit/output-files.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { planNodes, translateSingleFile } from '../../memory-tree.ts';
+import { forms } from '../../nodes/gate/forms.ts';
+import { translateForm } from '../../nodes/gate/scripts.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 
 const countLines = (text: string) => text.split('\n').length - 1;
 
 const renderMigrateScript = (plan: Plan) => renderMigrationScripts(plan, ['migrate.sh'])[0]?.text ?? '';
 
+const renderPage = (plan: Plan) => renderMigrationScripts(plan, ['migrate.sh', libraryName])[0]?.text ?? '';
+
 /** Returns the first page without print_assumed_settings, which only repeats keepalived.conf. */
 const renderPlanSpecificSection = (plan: Plan) =>
-  (renderMigrateScript(plan).split(/^# Below this line/m)[0] ?? '').replace(
-    /^\n# The plan assumes these settings[\s\S]*?^\}\n/m,
-    '',
-  );
+  renderPage(plan).replace(/^\n# The plan assumes these settings[\s\S]*?^\}\n/m, '');
 
 // The limits leave at most a tenth of room. From one file, the script must also find the peer.
 it.each([
-  { files: 2, isPrinted: false, limit: 8900 },
-  { files: 1, isPrinted: true, limit: 9030 },
-])('the whole migrate.sh of a bare pair has at most $limit lines', ({ files, isPrinted, limit }) => {
+  { files: 2, limit: 8900 },
+  { files: 1, limit: 9030 },
+])('the whole migrate.sh of a bare pair has at most $limit lines', ({ files, limit }) => {
   const pair = renderVrrpPair();
   const { plan } = files === 2 ? planNodes(pair) : translateSingleFile(pair.lb1);
-  const artefacts = plan ? emitArtefacts(plan, isPrinted ? ['migrate.sh'] : undefined) : [];
-  const script = artefacts.find(({ name }) => name === 'migrate.sh');
-  expect(script && countLines(script.text)).toBeLessThanOrEqual(limit);
+  expect(plan && countLines(renderMigrateScript(plan))).toBeLessThanOrEqual(limit);
 });
 
-it('the plan-specific part of migrate.sh has at most 198 lines for the HAProxy pair', () => {
-  expect(countLines(renderPlanSpecificSection(getFixturePlan('start/haproxy-pair')))).toBeLessThanOrEqual(
-    198,
-  );
+it('the pages of the HAProxy pair have at most 300 and 150 lines of 120 columns', () => {
+  const plan = getFixturePlan('start/haproxy-pair');
+  const [rollback = ''] = renderMigrationScripts(plan, ['rollback.sh'])[0]?.text.split('# === ') ?? [];
+  expect(countLines(renderPage(plan))).toBeLessThanOrEqual(300);
+  expect(countLines(rollback)).toBeLessThanOrEqual(150);
+  expect((renderPage(plan) + rollback).match(/^.{121,}/gm)).toBeNull();
+});
+
+it("the page of the gate's form nfs has at most 450 lines", () => {
+  const page = translateForm(forms.nfs).find(({ name }) => name === 'migrate.sh');
+  expect(countLines(page.text)).toBeLessThanOrEqual(450);
 });
 
 it('each further VIP adds at most nine lines to the plan-specific part of migrate.sh', () => {

@@ -2,7 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { parse } from 'unbash';
 import { expect, it } from 'vitest';
 import { scriptNames } from '../../../src/emit/output-files.ts';
-import { selectPartsOfScript } from '../../../src/emit/scripts/parts.ts';
+import { listFeatures } from '../../../src/emit/scripts/features.ts';
+import { listPartsOfScript } from '../../../src/emit/scripts/parts.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import { getScriptPart, scriptParts } from '../../../templates/scripts/index.ts';
 import { getFixturePlans } from '../../docs/fixture-plans.ts';
@@ -32,8 +33,9 @@ const isProgram = (word) => /^(?:crm_|attrd_updater$|stonith_admin$)/.test(word)
 function listHooks([name, ...words]) {
   if (name === 'list_hook_functions') return words;
   if (!/^(?:add|run)_hook/.test(name) || words[0] === '"$1"') return [];
-  const [steps] = findAll(getScriptPart('migrate'), /^all_steps='(.*)'/gm);
-  const values = words[0].includes('{step}') ? steps.split(' ') : ['drbd', 'pgsqlms', 'redis'];
+  const values = words[0].includes('{step}')
+    ? ['prepare', 'cluster', 'configure', 'cutover']
+    : ['drbd', 'pgsqlms', 'redis'];
   return values.map((value) => words[0].replaceAll('"', '').replace(/\$\{.*\}/, value));
 }
 
@@ -73,7 +75,10 @@ const scripts = plans.flatMap(([fixture, plan]) =>
     name,
     fixture,
     page: text.slice(0, text.indexOf('\n# Below this line')),
-    parts: selectPartsOfScript(plan, name),
+    parts: listPartsOfScript(name).flatMap((part) =>
+      !part.when || listFeatures(plan).includes(part.when) ? part.name : [],
+    ),
+    agents: findAll(text, /^(print_\w+_agent)\(\) /gm),
   })),
 );
 
@@ -104,14 +109,20 @@ it.each(scriptNames)(
   '%s defines each function that it calls or adds to a hook once, for every fixture',
   (script) => {
     const faults = {};
-    for (const { fixture, page, parts } of scripts.filter(({ name }) => name === script)) {
+    for (const { fixture, page, parts, agents } of scripts.filter(({ name }) => name === script)) {
       const fixed = parts.flatMap((part) => findAll(scriptParts[part], /^(\w+)\(\) [{(]/gm));
       const embedded = script === 'migrate.sh' ? ['print_check_script', 'print_rollback_script'] : [];
       const defined = new Set([
         ...listDefinitions(page),
         ...parts.flatMap((part) => definitionsOf[part]),
         ...embedded,
+        ...agents,
       ]);
+      const steps = page.slice(
+        page.search(/^install_plan_files\(|^# The steps follow|^# `on_member`|$(?!\n)/m),
+      );
+      for (const name of listCommands(steps).flatMap(listFunctions))
+        if (!defined.has(name)) faults[`the page lacks ${name}`] = fixture;
       for (const name of fixed.sort().filter((name, index) => name === fixed[index + 1]))
         faults[`${name} is defined twice`] = fixture;
       for (const part of parts)

@@ -4,7 +4,6 @@ import { describe, expect, it } from 'vitest';
 import { scriptNames } from '../../../src/emit/output-files.ts';
 import { renderTemplate } from '../../../src/emit/render.ts';
 import { collectValuesForScriptHeader } from '../../../src/emit/scripts/page.ts';
-import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import { samplePlans } from '../sample-plans.ts';
 
 const folder = new URL('../../../templates/', import.meta.url);
@@ -55,28 +54,14 @@ describe('the templates of the scripts', () => {
     (_, plan) => {
       const view = {
         ...collectValuesForScriptHeader(plan, 'portable'),
-        version: '1',
-        parts: ['a'],
-        sum: 'b',
+        steps: ':\n',
+        features: [['a']],
+        librarySum: 'b',
+        partsSum: 'c',
+        startOfFixedCode: '#\n',
       };
       for (const name of scriptNames)
         expect(renderTemplate(name, wrapToThrowOnMissingField(view))).toBe(renderTemplate(name, view));
     },
   );
-});
-
-const sharedCodeMarker = /^# Below this line nothing depends on the plan/m;
-
-describe('the scripts of different plans', () => {
-  it('have identical code below the plan-specific part if they include the same script parts', () => {
-    const texts = new Map<string, string>();
-    for (const plan of Object.values(samplePlans))
-      for (const { name, text } of renderMigrationScripts(plan)) {
-        const [, sharedCode = ''] = text.split(sharedCodeMarker);
-        const parts = `${name} ${/^# kp2pcm [\s\S]*?^# ---/m.exec(sharedCode)?.[0]}`;
-        expect(texts.get(parts) ?? sharedCode).toBe(sharedCode);
-        texts.set(parts, sharedCode);
-      }
-    expect(texts.size).toBeLessThan(Object.keys(samplePlans).length * scriptNames.length);
-  });
 });

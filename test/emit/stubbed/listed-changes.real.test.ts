@@ -1,16 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { runsEverything } from '../../all-inputs.ts';
+import { translatedCases } from '../../fixtures.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { translateFixtureToPlan } from '../../tools/faults/all-plays.ts';
 import { findProblemAfterReboot } from '../../tools/faults/play.ts';
 import { renderVrrpInstance, renderVrrpPair } from '../../vrrp-instance.ts';
-import {
-  isCallListed,
-  isFileListed,
-  listCallsThatMayChange,
-  readChangeTable,
-} from '../worlds/listed-changes.ts';
+import { isCallNamed, isFileNamed, listCallsThatMayChange, readSteps } from '../worlds/listed-changes.ts';
 import { ReactingWorld } from '../worlds/reacting-world.ts';
 import { simulateNodesWithWatchdog } from '../worlds/watchdog-world.ts';
 
@@ -31,22 +27,22 @@ const hashFiles = ({ folder }: ReactingWorld) =>
   );
 
 function expectOnlyListedChanges(world: ReactingWorld, script: string, ...options: string[]): void {
-  const table = readChangeTable(world.readFile(`scripts/${script}`) ?? '');
+  const steps = readSteps(world.readFile(`scripts/${script}`) ?? '');
   const filesBefore = hashFiles(world);
   world.writeFile('calls', '');
   const dryRun = world.runScript(script, ['--dry-run', ...options]);
-  expect([dryRun.status, readChangeTable(dryRun.output)], dryRun.output).toEqual([0, table]);
+  expect(dryRun.status, dryRun.output).toBe(0);
   expect(listCallsThatMayChange(world)).toEqual([]);
   const { status, output } = world.runScript(script, ['--yes', ...options]);
   expect(status, output).toBe(0);
   const calls = listCallsThatMayChange(world);
   expect(calls.length).toBeGreaterThan(3);
-  expect(calls.filter((call) => !isCallListed(table, call, ['haproxy']))).toEqual([]);
+  expect(calls.filter((call) => !isCallNamed(steps, call, ['haproxy']))).toEqual([]);
   const written = hashFiles(world)
     .split('\n')
     .filter((line) => !filesBefore.includes(line));
   const paths = written.flatMap((line) => / files\/lb1(.*)/.exec(line)?.[1] ?? []);
-  expect(paths.filter((path) => !isFileListed(table, path))).toEqual([]);
+  expect(paths.filter((path) => !isFileNamed(steps, path))).toEqual([]);
   world.removeInjectedFault();
 }
 
@@ -70,7 +66,7 @@ afterAll(() => {
   for (const world of [fresh, migrated]) world.remove();
 });
 
-describe('the first page and the dry run list each change', () => {
+describe('the first page names each change', () => {
   it('of an update and of its rollback', () => {
     const world = removeAfterTest(migrated.copy());
     world.replaceScriptsWithNextPlan(translateFixtureToPlan(fixture, { agents: 'fast' }));
@@ -95,16 +91,38 @@ describe('the first page and the dry run list each change', () => {
     expectOnlyListedChanges(world, 'rollback.sh', '--destroy-cluster');
   });
 
+  // The simulated nodes lack the users' scripts, disks and servers, so the scripts must go on after a failed check.
+  it.runIf(runsEverything).each(translatedCases.map(({ name }) => name))('of the fixture %s', (name) => {
+    const plan = translateFixtureToPlan(name);
+    const world = removeAfterTest(new ReactingWorld(plan));
+    const units = plan.resources.flatMap(
+      (one) => (one.kind === 'primitive' && /^systemd:(.*)/.exec(one.agent)?.[1]) || [],
+    );
+    for (const script of ['migrate.sh', 'rollback.sh']) {
+      world.editScript(script, /^exit_if_problems_found\(\) \{.*$/m, '$&\n  problems=0');
+      world.writeFile('calls', '');
+      const { output } = world.runScript(script, [
+        '--yes',
+        ...(plan.nodes.some(({ variable }) => variable)
+          ? plan.nodes.slice(1).flatMap((node) => ['--peer', node.name])
+          : []),
+      ]);
+      expect(output).toMatch(/^== (?:check|stop the cluster)$/m);
+      const steps = readSteps(world.readFile(`scripts/${script}`) ?? '');
+      expect(listCallsThatMayChange(world).filter((call) => !isCallNamed(steps, call, units))).toEqual([]);
+    }
+  });
+
   it('and no other', () => {
-    const table = readChangeTable(fresh.readFile('scripts/migrate.sh') ?? '');
+    const steps = readSteps(fresh.readFile('scripts/migrate.sh') ?? '');
     const others = [
       'systemctl stop keepalived.service',
       'systemctl mask pcsd',
       'pcs cluster stop',
       'cibadmin --erase',
     ];
-    expect(others.filter((call) => isCallListed(table, call))).toEqual([]);
-    expect(isFileListed(table, '/usr/lib/ocf/resource.d/kp2pcm/vip')).toBe(false);
+    expect(others.filter((call) => isCallNamed(steps, call))).toEqual([]);
+    expect(isFileNamed(steps, '/etc/systemd/system/sbd.service.d/kp2pcm.conf')).toBe(false);
   });
 });
 

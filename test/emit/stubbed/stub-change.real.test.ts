@@ -204,7 +204,7 @@ describe('when an update of the plan moves a VIP, migrate.sh', () => {
     const world = simulateVipAboutToMove();
     world.writeFile('maintenance-mode', 'true\n');
     const others =
-      'copy_plan_scripts_to_nodes copy_state_files_to_nodes start_maintenance_mode apply_cib_patch node_clear_resource_history remove_cutover_constraints';
+      'copy_plan_scripts_to_nodes copy_state_files_to_nodes start_maintenance_mode apply_cib_patch node_clear_resource_history';
     const { status, output } = world.callScriptFunctions(
       'migrate.sh',
       `this_node=lb1 reachable_nodes=(lb1 lb2) scratch=$STUB_WORLD

@@ -77,9 +77,9 @@ it.each([
   expect(files.map(exists)).toEqual([false, false, true]);
 });
 
-it.each(['before_handover', 'when_managed'])(
-  "at %s, migrate.sh shares the clients of the active nfs-ganesha, and gives all nodes that server's host name",
-  (hook) => {
+it.each(['share_ganesha_state', 'share_ganesha_state_again'])(
+  "%s shares the clients of the active nfs-ganesha, and gives all nodes that server's host name",
+  (step) => {
     world = new StubWorld(getFixturePlan('companion/ganesha'));
     const { output } = world.callScriptFunctions(
       'migrate.sh',
@@ -87,7 +87,7 @@ it.each(['before_handover', 'when_managed'])(
       collect_node_facts() { :; }
       run() { echo "$*"; }
       on_node() { echo "$1.example.com"; }
-      for name in $(list_hook_functions ${hook}); do if [[ $name == *ganesha* ]]; then $name; fi; done`,
+      ${step}`,
     );
     expect(output).toBe(
       'on_node nfs2 node_share_ganesha_clients\non_nodes nfs1 nfs2 node_record_ganesha_host_name nfs2.example.com\n',

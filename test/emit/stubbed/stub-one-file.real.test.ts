@@ -100,7 +100,7 @@ describe('migrate.sh without the other scripts', () => {
     world.writeFile('piped', 'bash <(cat "$STUB_WORLD/scripts/migrate.sh") --step preflight,cutover --yes\n');
     const { status, output } = world.runScript('../piped', []);
     expect(status).toBe(1);
-    expect(output).toContain('cannot write rollback.sh, because bash reads it from a pipe');
+    expect(output).toContain('The script cannot run from a pipe.');
     expect(world.listChangingCommands()).toEqual([]);
   });
 

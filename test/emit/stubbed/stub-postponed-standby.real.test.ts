@@ -22,7 +22,7 @@ it.each([
     pacemaker=(['node n1']=online ['node n2']=online ['attribute n2 kp_check_chk']=0)
     is_in_maintenance_mode() { false; }; sleep() { slept=$((slept + $1)); }
     read_cluster_status() { if ((slept == 5)); then ${change}; fi; }
-    run_hook before_maintenance; echo "slept $slept"`,
+    wait_for_postponed_standbys; echo "slept $slept"`,
     );
     expect(output).toMatch(new RegExp(`result of: check-chk on n1\nslept ${seconds}\n`));
   },

@@ -146,7 +146,7 @@ describe('an update of a cluster whose quorum device has been reinstalled', () =
 });
 
 describe('a plan without a quorum device', () => {
-  const afterConfigure = 'run_hook after_configure_step';
+  const afterConfigure = 'remove_former_quorum_device';
 
   it('removes the device of the earlier plan after the configure step', () => {
     const world = createPair({});

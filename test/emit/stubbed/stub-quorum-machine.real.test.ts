@@ -33,7 +33,7 @@ const migrate = (world: StubCorosyncCluster, options: string, moreStubs = '') =>
     `parse_options ${options} --device-password-file "$STUB_WORLD/password"; ${stubs}
     ${moreStubs}
     find_this_node; find_reachable_nodes; detect_existing_cluster
-    check_quorum_device_host; exit_if_problems_found ''; run_hook more_questions; run_hook before_cluster_step`,
+    check_quorum_device_host; exit_if_problems_found ''; run_hook more_questions; prepare_quorum_device`,
   );
 
 const listChanges = (world: StubCorosyncCluster): string[] =>
@@ -123,7 +123,7 @@ it('the password of the device is tried with platform-python if there is no pyth
 });
 
 it.each([
-  ['rollback.sh', 'cluster_choice=stop; remove_plan_or_shut_down_cluster'],
+  ['rollback.sh', 'cluster_choice=stop; forget_cluster'],
   ['migrate.sh', 'remove_quorum_device'],
 ])('%s leaves no failed corosync-qdevice behind', (script, commands) => {
   const world = createPair();

@@ -21,7 +21,9 @@ describe('the cutover of a second migration', () => {
     read_cluster_status() { pacemaker=(['node lb1']=online ['node lb2']=standby); }
     run_hook() { :; }
     abort_on_predicted_resource_moves() { exit 0; }
-    hand_vips_to_pacemaker 'lb1 lb2'`;
+    find_state_of_cutover() { keepalived_nodes='lb1 lb2' handover=due; }
+    adopt_check_results() { :; }
+    run_cutover_step`;
 
   it('first makes the agent and Pacemaker forget a resource that ran before the rollback', () => {
     const world = createWorld();

@@ -13,7 +13,7 @@ let world: StubWorld;
 afterEach(() => world.remove());
 
 it.each([
-  ['rollback.sh', true, 'reachable_nodes=(lb2)\nrun_hook at_end'],
+  ['rollback.sh', true, 'reachable_nodes=(lb2)\nremove_pacemaker_drop_ins_of_services'],
   ['migrate.sh', false, 'left_units=haproxy\nreenable_units_removed_from_plan'],
 ] as const)(
   '%s removes the drop-ins of Pacemaker and of kp2pcm from a unit that the cluster no longer manages',

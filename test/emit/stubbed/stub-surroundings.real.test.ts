@@ -195,8 +195,7 @@ describe('migrate.sh', () => {
     const { plan } = planNodes(buildTwoConfigurations('', []), { companion: parseCompanion(settings) });
     const { output } = registerForCleanup(new ReactingWorld(plan)).callScriptFunctions(
       'migrate.sh',
-      `dry_run=yes; is_cluster_of_administrator() { false; }
-      install_file() { if [[ $1 == */corosync.* ]]; then cat; fi; }; install_own_address_files`,
+      'print_planned_corosync_drop_in',
     );
     expect(output).toContain('Wants=kp2pcm-own-address.service');
     expect(output.includes('$$(ps -o etimes= -p 1) -lt 9 ]')).toBe(waits);

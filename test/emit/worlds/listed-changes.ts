@@ -1,4 +1,4 @@
-// Compares what a script has done with the table of changes on its first page.
+// Compares what a script has done with the steps on its first page.
 
 import type { StubWorld } from './stub-world.ts';
 
@@ -21,19 +21,13 @@ export function listCallsThatMayChange(world: StubWorld): string[] {
   return [...new Set(calls)].filter((call) => !readingCalls.some((pattern) => pattern.test(call)));
 }
 
-/** Returns the lists of changes from a script or from the output of its dry run. */
-export function readChangeTable(text: string): string {
-  const [page = ''] = text.split('\n# Below this line');
-  const lists = page
-    .replaceAll(/^# /gm, '')
-    .match(/^Changes to the nodes.*\n(?:(?:\d\. |Any step| {14}).*\n)+/gm);
-  return lists?.join('') ?? '';
-}
-
-/** Returns the commands after each `$` of the table, or the files after each `>`. */
-function listEntries(table: string, mark: '$' | '>'): string[] {
-  const lines = table.replaceAll(/\n {18}/g, ' ').split('\n');
-  return lines.filter((line) => line.trimStart().startsWith(mark)).flatMap((line) => line.split('; '));
+/** Returns the commands and the steps of a first page. The summary and plan() do not count, because they change no node. */
+export function readSteps(script: string): string {
+  const [page = ''] = script.split('\n# Below this line');
+  return page
+    .slice(page.search(/^(?:cluster\(\) \{|# `on_member`)/m))
+    .replaceAll(/^print_assumed_settings\(\)[\s\S]*?^\}$/gm, '')
+    .replaceAll('"$KEEPALIVED_UNIT"', 'keepalived');
 }
 
 /** Returns the words that say what a call does: the program, its verb, and for systemctl the unit. */
@@ -47,18 +41,23 @@ function listTellingWords(call: string): string[] {
   return /^(?:systemctl|pcs|ip|nft)$/.test(program) ? [program, ...operands.slice(0, 2)] : [program];
 }
 
-/** @param units The services of the plan, for which the table says UNIT. */
-export function isCallListed(table: string, call: string, units: readonly string[] = []): boolean {
+/**
+ * True if one command or clause of the steps has the telling words of the call, in their order.
+ * @param units The services of the plan, for which the steps say UNIT.
+ */
+export function isCallNamed(steps: string, call: string, units: readonly string[] = []): boolean {
   const words = listTellingWords(call).map((word) => (units.includes(word) ? 'UNIT' : word));
-  return listEntries(table, '$').some((entry) => words.every((word) => entry.split(/[ ()]/).includes(word)));
+  return steps.split(/\n|; |\. /).some((clause) => {
+    const named = clause.replaceAll('.service', '').split(/[ (),:]|\.$/);
+    return words.reduce((from, word) => (from < 0 ? from : named.indexOf(word, from)), 0) >= 0;
+  });
 }
 
-/** True if the table says that the script writes this file, or into a directory above it. */
-export function isFileListed(table: string, path: string): boolean {
-  const written = listEntries(table, '>');
-  return (written.join(' ').match(/(?<= )\/\S+/g) ?? []).some((listed) =>
+/** True if the steps name this file, or a directory above it. */
+export function isFileNamed(steps: string, path: string): boolean {
+  return (steps.match(/(?<= )\/[\w./@-]*[\w/]/g) ?? []).some((named) =>
     new RegExp(
-      `^${listed.replaceAll('.', '\\.').replaceAll(/[A-Z]{4,}|\*/g, '[^/]+')}${listed.endsWith('/') ? '' : '$'}`,
+      `^${named.replaceAll('.', '\\.').replaceAll(/[A-Z]{4,}/g, '[^/]+')}${named.endsWith('/') ? '' : '$'}`,
     ).test(path),
   );
 }

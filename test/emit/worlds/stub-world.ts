@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
-import { replaceMain } from '../../script-loader.ts';
+import { allowEdits, replaceMain } from '../../script-loader.ts';
 import { renderVrrpInstance } from '../../vrrp-instance.ts';
 
 const stubFunctions = readFileSync(new URL('stand-ins.sh', import.meta.url), 'utf8');
@@ -73,7 +73,7 @@ export interface StubRun {
  * either. ports.real.test.ts and controls.real.test.ts test these functions.
  */
 function omitPortProbe(script: string): string {
-  return script.replace(
+  return allowEdits(script).replace(
     /^(?:node_listen_on_ports|node_report_closed_ports|node_find_keepalived_controls)\(\) \{.*$/gm,
     '$&\n  return 0',
   );

@@ -1,4 +1,6 @@
 import { formatVersionWithChecksum, thisBuild } from '../../../src/emit/build-identity.ts';
+import { libraryName } from '../../../src/emit/output-files.ts';
+import { selectCode } from '../../../src/emit/scripts/conditional-code.ts';
 import { CollectedNodes } from '../services/migration.ts';
 import { type Form, getOwnAddress, listKeepalivedFiles, listNodes } from './forms.ts';
 
@@ -41,12 +43,21 @@ export const regenerateForm = (form: Form, release?: string): Files =>
     return collected.regenerate();
   });
 
-/** Removes the version and the checksums from the comments. These change even with the templates of other plans. */
+/** Removes the version and the checksums. These change even with the templates of other plans. */
 export const omitBuildIdentity = (script: string): string =>
   script
     .replace(/^#.*/gm, (comment) => comment.replace(formatVersionWithChecksum(thisBuild), ''))
-    .replace(/^# The code is unedited if this command prints [0-9a-f]+:$/gm, '#');
+    .replace(/^(?:LIBRARY|PARTS)_SHA256=.*\n/gm, '');
 
-/** Returns the scripts of a form without what identifies the build. A result of `test:all` depends on them. */
-export const identifyForm = (form: Form): Files =>
-  translateForm(form).map(({ name, text }) => ({ name, text: omitBuildIdentity(text) }));
+/**
+ * Returns the scripts of a form without what identifies the build, and of the library only the parts that the form uses.
+ * A result of `test:all` depends on them.
+ */
+export function identifyForm(form: Form): Files {
+  const files = translateForm(form);
+  const [, features = ''] = /^USES=\(([^)]*)/m.exec(files.find(({ name }) => name === 'migrate.sh')?.text ?? '') ?? [];
+  return files.map(({ name, text }) => ({
+    name,
+    text: omitBuildIdentity(name === libraryName ? selectCode(text, features.split(/\s+/)) : text),
+  }));
+}

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { runCli } from '../../../src/cli/dispatch-command.ts';
 import type { TextSink } from '../../../src/cli/session.ts';
-import { artefactNames } from '../../../src/emit/output-files.ts';
+import { generatedFileNames } from '../../../src/emit/output-files.ts';
 import { copyOutputToNode } from './bundle.ts';
 import { administrator } from './company-nodes.ts';
 import type { LiveCluster } from './live-cluster.ts';
@@ -91,7 +91,7 @@ export class Workstation {
   /** Translates the collected directories of all nodes, and copies the output directory to a node. */
   async translateAndCopyTo(node: string): Promise<void> {
     await this.kp2pcm('-o', 'migration', ...this.cluster.nodes);
-    const files = artefactNames.map((name) => ({
+    const files = generatedFileNames.map((name) => ({
       name,
       text: this.read(`migration/${name}`),
       executable: false,

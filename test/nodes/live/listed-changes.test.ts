@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isFileListed, readChangeTable } from '../../emit/worlds/listed-changes.ts';
+import { libraryName } from '../../../src/emit/output-files.ts';
+import { isFileNamed, readSteps } from '../../emit/worlds/listed-changes.ts';
 import { otherRelease } from '../data/manual.ts';
 import { copyOutputToNode, generateOutputFiles, runScriptInDirectory } from '../harness/bundle.ts';
 import { buildConfigBlock, renderKeepalivedConf, startKeepalived } from '../harness/keepalived-nodes.ts';
@@ -33,7 +34,7 @@ const filesOfCommands = [
   ['pcs cluster start', /^\/var\/lib\/corosync\//],
   ['systemctl disable keepalived', /^\/etc\/(?:systemd\/system\/.*\/|rc.\.d\/...)keepalived(?:\.service)?$/],
   ['systemctl mask keepalived', /^\/etc\/systemd\/system\/keepalived\.service$/],
-  ['Writes rollback.sh beside', /^\/root\/first\/rollback\.sh$/],
+  ['rollback.sh is written beside', /^\/root\/first\/rollback\.sh$/],
 ] as const;
 
 /** The scripts write a log before they ask. ssh, systemd and the scheduler keep records of their own. */
@@ -46,7 +47,9 @@ describe.skipIf(!canRunClusterTests())('the files of two nodes', () => {
     cluster = await LiveCluster.boot(`listed-${process.pid}`, nodes);
     await cluster.runOnAll("systemctl enable --now nginx; usermod -p '*' hacluster");
     await startKeepalived(cluster, setup);
-    const script = generateOutputFiles(setup, nodes).filter(({ name }) => name === 'migrate.sh');
+    const script = generateOutputFiles(setup, nodes).filter(
+      ({ name }) => name === 'migrate.sh' || name === libraryName,
+    );
     await copyOutputToNode(cluster, 'lb1', script, '/root/first');
     await copyOutputToNode(
       cluster,
@@ -103,12 +106,12 @@ describe.skipIf(!canRunClusterTests())('the files of two nodes', () => {
   });
 
   it('differ after a migration only as its first page says', async () => {
-    const table = readChangeTable(await cluster.run('lb1', 'head -n 99 /root/first/migrate.sh'));
+    const steps = readSteps(await cluster.run('lb1', 'cat /root/first/migrate.sh'));
     const changed = await listFilesChangedBy(() => runWithoutLoss('/root/first', 'migrate.sh'));
     printLine(changed.filter((path) => !path.startsWith('/var/lib/kp2pcm/')).join(' '));
     const isExplained = (path: string) =>
-      isFileListed(table, path) ||
-      filesOfCommands.some(([command, files]) => table.includes(command) && files.test(path));
+      isFileNamed(steps, path) ||
+      filesOfCommands.some(([command, files]) => steps.includes(command) && files.test(path));
     expect(changed).toContain('/etc/shadow');
     expect(changed.filter((path) => !isExplained(path))).toEqual([]);
   });

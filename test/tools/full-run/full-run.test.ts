@@ -129,13 +129,13 @@ it('the time for a release leaves out the weekly parts', () => {
   );
 });
 
-it('the checksum of a form disregards the comments that identify the build, and no code', () => {
-  const listCode = (text) => text.split('\n').filter((line) => !line.startsWith('#'));
+it('the checksum of a form disregards the lines that identify the build, and no code', () => {
+  const listCode = (text) => text.split('\n').filter((line) => !/^#|^\w+_SHA256=/.test(line));
   for (const { text } of [forms.default, forms['two-links']].flatMap((form) => translateForm(form))) {
     const rest = omitBuildIdentity(text);
     expect(text).toContain(thisBuild.scriptCode);
     expect(rest).not.toContain(thisBuild.scriptCode);
-    expect(rest).not.toContain('The code is unedited');
+    expect(rest).not.toMatch(/^\w+_SHA256=/m);
     expect(listCode(rest)).toEqual(listCode(text));
   }
 });
