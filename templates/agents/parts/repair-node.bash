@@ -28,8 +28,9 @@ recover_from_lack_of_room() {
   pkill -CONT -x pacemakerd
   if [[ $(systemctl show --value --property ExecMainStatus pacemaker) == 100 ]]; then systemctl start pacemaker; fi
   if ! runs_pacemaker || crm_resource --cleanup --node "$self" >/dev/null; then failed_cleanups=0 && return; fi
-  # pacemakerd may also wait for ever with some daemons missing. systemd restarts it after this signal.
-  if ((++failed_cleanups % 3 == 0)); then pkill -KILL '^pacemaker'; fi
+  # pacemakerd may also wait for ever with some of its six daemons missing. systemd restarts it after this signal. A
+  # complete Pacemaker may only be busy, and its death could get the node fenced.
+  if ((++failed_cleanups % 3 == 0 && $(pgrep -c '^pacemaker-') < 6)); then pkill -KILL '^pacemaker'; fi
   return 1
 }
 

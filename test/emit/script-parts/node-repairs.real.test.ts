@@ -69,9 +69,12 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
     expect(await listCalls(`self=lb1; ${code}`, command)).toEqual([...calls, '--cleanup --node lb1']);
   });
 
-  it('has a Pacemaker restarted that does not answer although there is room again', async () => {
-    const code = `: >"$lacked_room"; crm_resource() { false; }; pkill() { echo "$1" >&2; }`;
-    expect(await listCalls(code)).toEqual(['-CONT', '-CONT', '-CONT', '-KILL']);
+  it.concurrent.each([
+    ['has a Pacemaker restarted that lacks a daemon when there is room again', 5, ['-KILL']],
+    ['does not kill a complete Pacemaker whose cleanup fails', 6, []],
+  ])('%s', async (_, daemons, signals) => {
+    const code = `: >"$lacked_room"; crm_resource() { false; }; pkill() { echo "$1" >&2; }; pgrep() { echo ${daemons}; }`;
+    expect(await listCalls(code)).toEqual(['-CONT', '-CONT', '-CONT', ...signals]);
   });
 
   const oldFile = `cib=/run/disk/cib.xml; mkdir /run/disk; mount -t tmpfs -o size=8m none /run/disk
