@@ -13,7 +13,10 @@ export function warnIfHostsFormSeveralClusters(
   nodes: readonly NodeInput[],
   configurations: readonly NodeConfiguration[],
 ): Diagnostic[] {
-  const groups = groupHostsIntoClusters(configurations);
+  // A single host without any VIP is no cluster. It usually has a mistake in virtual_ipaddress, which has its own message.
+  const groups = groupHostsIntoClusters(configurations).filter(
+    (group) => group.length > 1 || group[0]?.instances.some(({ addresses }) => addresses.length > 0),
+  );
   if (groups.length < 2) return [];
   const paths = new Map(nodes.map(({ name, path, givenAs = path }) => [name, givenAs]));
   const writeCommand = createKp2pcmCommandFormatter([]);
