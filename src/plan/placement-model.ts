@@ -234,7 +234,7 @@ function isSameSourcePosition(span: Span, place: Place): boolean {
   return span.file === place.file && span.line === place.line && span.column === place.column;
 }
 
-function listNodesAllowedToRunClone({ id }: Primitive, plan: PlanBody): string[] {
+export function listNodesAllowedToRunClone({ id }: Primitive, plan: PlanBody): string[] {
   const locations = getResourceLookupTables(plan).locations.get(`${id}-clone`) ?? [];
   const banned = locations.filter(({ kind }) => kind === 'avoids').map(({ node }) => node);
   return plan.nodes.map(({ name }) => name).filter((name) => !banned.includes(name));

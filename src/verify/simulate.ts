@@ -9,12 +9,14 @@ import {
   markChecksFailedIfServiceIsStopped,
 } from '../keepalived/election.ts';
 import { listMasterNodes, type Masters, type Settled, settle } from '../keepalived/run-election.ts';
+import { getResourceLookupTables } from '../plan/contents.ts';
 import { estimateDowntimeByEvent } from '../plan/downtime-by-event.ts';
 import { formatSeconds, plannedTakeoverMs } from '../plan/failover-time.ts';
 import type { VerificationSubject } from '../plan/pacemaker-state.ts';
 import {
   findResourceGroupForElection,
   listNodeAttributesSetByChecks,
+  listNodesAllowedToRunClone,
   PlacementModel,
   type Scores,
   type WatchedAttribute,
@@ -176,6 +178,9 @@ function simulateGroup(
     if (divergence) group.differs = (divergence.announcedBy ?? []).map(({ code }) => `message ${code}`);
   }
   const isSplit = network.split !== undefined;
+  const formerHolders = listFormerHolders(id, before);
+  // A node does not wait if no other node runs the group.
+  const waitMs = formerHolders.length > 0 ? findPreemptDelayMs(id, { plan, event, before }) : 0;
   return {
     group: id,
     keepalived: describeWhereVipsRun(
@@ -188,13 +193,33 @@ function simulateGroup(
       },
     ),
     pacemaker: describeWhereVipsRun(
-      listFormerHolders(id, before),
+      formerHolders,
       holders,
       new Map([...describeLocationScores(plan, now.scores.get(id)), ...describeNodesThatAreOut(partitions)]),
-      { isSplit, reactionTime: event && describePacemakerReactionTime(event, plan, id, watched) },
+      { isSplit, reactionTime: event && describePacemakerReactionTime(event, plan, id, watched, waitMs) },
     ),
     ...(!agrees && { announcedBy: restriction === undefined ? (group.differs ?? []) : [restriction] }),
   };
+}
+
+/** Returns how long the node of an event waits before it takes a group back. It waits only after a start or a ban. */
+function findPreemptDelayMs(
+  group: string,
+  { plan, event, before }: Pick<Transition, 'plan' | 'event' | 'before'>,
+): number {
+  if (!event) return 0;
+  const wasBanned = before?.scores.get(group)?.get(event.node)?.includes(Number.NEGATIVE_INFINITY);
+  if (event.kind !== 'returns' && !wasBanned) return 0;
+  const agent = getResourceLookupTables(plan).primitives.find(
+    (resource) =>
+      resource.agent === 'ocf:kp2pcm:preempt-delay' &&
+      listNodesAllowedToRunClone(resource, plan).includes(event.node) &&
+      plan.constraints.some(
+        (rule) =>
+          rule.kind === 'rule' && rule.resource === group && rule.attribute === resource.attributes['name'],
+      ),
+  );
+  return Number(agent?.attributes['delay'] ?? 0) * 1000;
 }
 
 function listFormerHolders(group: string, before: NetworkedState | undefined): readonly string[] {
@@ -344,8 +369,12 @@ function describePacemakerReactionTime(
   plan: Plan,
   group: string,
   watched: readonly WatchedAttribute[],
+  waitMs: number,
 ): string {
-  if (event.kind === 'returns') return ' when its checks have reported';
+  if (event.kind === 'returns')
+    return waitMs > 0
+      ? ` after the preempt_delay of ${formatSeconds(waitMs)}`
+      : ' when its checks have reported';
   if (findAttributeChangedByEvent(event, watched)?.isCounted)
     return event.kind === 'fails'
       ? ' if restarting the service does not help'
@@ -358,5 +387,5 @@ function describePacemakerReactionTime(
     event.kind === 'dies'
       ? (estimate?.pacemakerMs ?? plan.cluster.failoverMs)
       : getDetectionTimeMs(event, watched) + Math.max(plannedTakeoverMs, estimate?.pacemakerMs ?? 0);
-  return ` in about ${formatSeconds(usualMs)}`;
+  return ` in about ${formatSeconds(usualMs + waitMs)}`;
 }
