@@ -24,6 +24,7 @@ export { emitTarget } from './emit/targets/target.ts';
 export { type ClusterEvent, type Conditions, type ElectionGroup, happens } from './keepalived/election.ts';
 export type { NodeInput } from './keepalived/node-input.ts';
 export { settle } from './keepalived/run-election.ts';
+export { maskedSecret } from './keepalived/secrets.ts';
 export { type ReadSettings, translateGiven } from './pipeline/check-and-translate.ts';
 export type { TranslateInput, Translation } from './pipeline/input-and-result.ts';
 export { type Description, describeNodes, translate } from './pipeline/run-stages.ts';

@@ -3,6 +3,8 @@ import { judgePlan, version } from '../index.ts';
 import { ClusterView } from './cluster-view.tsx';
 import { ConfigurationFilesSection } from './configurations.tsx';
 import { example } from './example.ts';
+import { isEmptyFile } from './file-set.ts';
+import { ErrorSummary } from './messages.tsx';
 import { MigrationView } from './migration-view.tsx';
 import { ConfigComparisonSection, GeneratedFilesView } from './result-view.tsx';
 import { applyOriginalResult, type EmbeddedPageData, translateFiles, useTranslation } from './translated.ts';
@@ -18,11 +20,16 @@ export function App({ initialData }: { readonly initialData: EmbeddedPageData })
   const current = useMemo(() => applyOriginalResult(translated, initialData), [translated]);
   // While the files have an error, the page keeps showing the last cluster that translated successfully.
   const lastValidSubject = useRef(current.subject);
-  lastValidSubject.current =
-    current.subject ?? (current.files.length > 0 ? lastValidSubject.current : undefined);
+  const hasText = !current.files.every(isEmptyFile);
+  lastValidSubject.current = current.subject ?? (hasText ? lastValidSubject.current : undefined);
   const subject = lastValidSubject.current;
   const isOld = subject !== current.subject;
-  const verdict = useMemo(() => current.verdict ?? (subject && judgePlan(subject.plan)), [current]);
+  const verdict = useMemo(
+    () => current.verdict ?? (current.subject && judgePlan(current.subject.plan)),
+    [current],
+  );
+  // An option can be the cause of an error, so it must stay within reach.
+  const showsResult = subject !== undefined || (hasText && Object.keys(options).length > 0);
   return (
     <>
       <header>
@@ -30,13 +37,21 @@ export function App({ initialData }: { readonly initialData: EmbeddedPageData })
         <p>See what a migration does before you touch the cluster. Your files never leave this browser.</p>
       </header>
       <main>
-        {verdict && (
+        {(verdict ?? subject) && (
           <div class={isOld ? 'old' : ''}>
-            <VerdictView
-              verdict={verdict}
-              plan={subject?.plan}
-              onTryOptions={(added) => setOptions({ ...options, ...added })}
-            />
+            {verdict ? (
+              <VerdictView
+                verdict={verdict}
+                plan={subject?.plan}
+                onTryOptions={(added) => setOptions({ ...options, ...added })}
+              />
+            ) : (
+              <section class="migration-verdict stay" aria-label="Verdict">
+                <p>
+                  <strong>No verdict.</strong> <ErrorSummary translated={current} />
+                </p>
+              </section>
+            )}
             {subject && <ClusterView subject={subject} isOld={isOld} missing={current.missing} />}
             {subject && <MigrationView subject={subject} />}
           </div>
@@ -47,17 +62,16 @@ export function App({ initialData }: { readonly initialData: EmbeddedPageData })
           files={files}
           onFiles={setFiles}
         />
-        {subject && (
+        {showsResult && (
           <GeneratedFilesView
             subject={subject}
-            isOld={isOld}
-            words={current.words}
+            translated={current}
             original={initialData.original}
             options={options}
             onOptions={setOptions}
           />
         )}
-        {subject && <ConfigComparisonSection files={files} options={options} />}
+        <ConfigComparisonSection files={files} options={options} isOffered={subject !== undefined} />
       </main>
       <footer>kp2pcm {version}</footer>
     </>

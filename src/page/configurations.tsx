@@ -1,14 +1,17 @@
-import type { TargetedEvent } from 'preact';
-import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { Diagnostic, Span } from '../index.ts';
+import type { RefObject, TargetedEvent } from 'preact';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { Span } from '../index.ts';
 import { TabSelector } from './choice.tsx';
+import type { EditedText } from './edit-history.ts';
+import { ConfigFileEditor } from './editor.tsx';
 import { example } from './example.ts';
 import {
   addFiles,
   findMainConfigFiles,
-  getFileText,
+  hasTypedText,
   isEmptyFile,
   makePathsRelative,
+  makeUpPath,
   type PageFile,
   readChosenFiles,
   readDroppedFiles,
@@ -61,67 +64,6 @@ function AddFileButtons({ files, isRefused, onAdd, onNew }: AddedFilesProps) {
   );
 }
 
-interface EditorProps {
-  readonly file: PageFile;
-  readonly diagnostics: readonly Diagnostic[];
-  /** The source position to scroll to and select. */
-  readonly place: Span | undefined;
-  readonly onText: (text: string) => void;
-}
-
-/** A text area with line numbers, and a marker on each line that has a message. */
-function ConfigFileEditor({ file, diagnostics, place, onText }: EditorProps) {
-  const field = useRef<HTMLTextAreaElement>(null);
-  const numbers = useRef<HTMLDivElement>(null);
-  const text = getFileText(file);
-  const lines = text.split('\n');
-  useEffect(() => {
-    if (field.current && place?.file === file.path) selectRangeInTextArea(field.current, lines, place);
-  }, [place]);
-  // Find the highest severity among the messages about each line, so that the editor can mark the line. Sort errors
-  // last, because the Map keeps only the last entry for each line.
-  const severityByLine = new Map(
-    diagnostics
-      .flatMap(({ at, severity }) => (at?.file === file.path ? [[at.line, severity] as const] : []))
-      .sort(([, a], [, b]) => severityOrder.indexOf(b) - severityOrder.indexOf(a)),
-  );
-  return (
-    <div class="editor">
-      <div class="numbers" ref={numbers} aria-hidden="true">
-        <pre>{lines.map((_, index) => `${index + 1}\n`).join('')}</pre>
-        {[...severityByLine].map(([line, severity]) => (
-          <span key={line} class={severity} style={{ top: `calc(var(--line) * ${line - 1})` }} />
-        ))}
-      </div>
-      <textarea
-        ref={field}
-        aria-label={`Text of ${file.path}`}
-        placeholder="Paste a keepalived.conf here"
-        value={text}
-        wrap="off"
-        spellcheck={false}
-        autocapitalize="off"
-        autocomplete="off"
-        onInput={({ currentTarget: { value } }) => onText(value)}
-        onScroll={({ currentTarget: { scrollTop } }) => {
-          if (numbers.current) numbers.current.scrollTop = scrollTop;
-        }}
-      />
-    </div>
-  );
-}
-
-const severityOrder = ['error', 'warning', 'note'];
-
-function selectRangeInTextArea(field: HTMLTextAreaElement, lines: readonly string[], at: Span): void {
-  const toTextOffset = (line: number, column: number) =>
-    lines.slice(0, line - 1).reduce((sum, { length }) => sum + length + 1, 0) + column - 1;
-  field.focus();
-  field.setSelectionRange(toTextOffset(at.line, at.column), toTextOffset(at.endLine, at.endColumn));
-  const lineHeight = Number.parseFloat(getComputedStyle(field).lineHeight);
-  field.scrollTop = (at.line - 4) * lineHeight;
-}
-
 interface FileFieldsProps {
   readonly file: PageFile;
   readonly files: readonly PageFile[];
@@ -135,24 +77,39 @@ function FileAndNodeNameFields({ file, files, translated, onChange, onFiles }: F
   const rename = (path: string) => {
     if (path === '' || files.some((other) => other.path === path)) return;
     const { place: fullPath = file.path } = file;
-    onChange({ path, place: fullPath.slice(0, fullPath.length - file.path.length) + path });
+    const place = fullPath.slice(0, fullPath.length - file.path.length) + path;
+    onChange({ path, place, isPathMadeUp: false, isRearranged: true });
   };
+  const isMain = findMainConfigFiles(files).includes(file);
+  const remove = (): void => {
+    if (hasTypedText(file) && !confirm(`Remove ${file.path}? Your edits will be lost.`)) return;
+    const others = files.filter((other) => other !== file);
+    // The command would still find an included file or kp2pcm.yaml on the disk.
+    const isStillRead = !isMain && !isEmptyFile(file);
+    onFiles(
+      makePathsRelative(others.map((other) => (isStillRead ? { ...other, isRearranged: true } : other))),
+    );
+  };
+  // Each file gets new fields, so that an undo does not bring back the name of another file.
+  const key = `${files.indexOf(file)} of ${files.length}`;
   const node = translated.translation.plan?.nodes.find((planNode) => planNode.file === file.path);
   return (
     <div class="row">
       <label>
         File{' '}
         <input
+          key={key}
           type="text"
           size={12}
           value={file.path}
           onChange={({ currentTarget: { value } }) => rename(value.trim())}
         />
       </label>
-      {findMainConfigFiles(files).includes(file) && (
+      {isMain && (
         <label>
           Node{' '}
           <input
+            key={key}
             type="text"
             size={8}
             value={file.nodes ?? ''}
@@ -161,10 +118,7 @@ function FileAndNodeNameFields({ file, files, translated, onChange, onFiles }: F
           />
         </label>
       )}
-      <button
-        type="button"
-        onClick={() => onFiles(makePathsRelative(files.filter((other) => other !== file)))}
-      >
+      <button type="button" onClick={remove}>
         Remove {file.path}
       </button>
     </div>
@@ -186,21 +140,18 @@ export function ConfigurationFilesSection({ title, translated, files, onFiles }:
   const [chosen, setChosen] = useState(0);
   const [place, setPlace] = useState<Span>();
   const [isRefused, setRefused] = useState(false);
-  const [isOpen, setOpen] = useCollapsedEditorOnSmallScreens(translated.subject !== undefined);
+  const section = useRef<HTMLElement>(null);
+  const [isOpen, setOpen] = useCollapsedEditorOnSmallScreens(translated.subject !== undefined, section);
+  useQuestionBeforeLeaving(files.some(hasTypedText));
   const file = files[chosen] ?? files[0] ?? emptyFile;
-  const updateSelectedFile = (changed: Partial<PageFile>) =>
-    onFiles(
-      files.length === 0
-        ? [{ ...file, ...changed }]
-        : makePathsRelative(files.map((other) => (other === file ? { ...file, ...changed } : other))),
-    );
+  const updateSelectedFile = (changed: Partial<PageFile>) => onFiles(changeFile(files, file, changed));
   const addAndSelectFiles = (added: readonly PageFile[]) => {
-    const all = addFiles(files, added);
+    const all = addFiles(files, added, askWhetherToReplace);
     onFiles(all);
     setChosen(all.findIndex(({ content }) => content === added[0]?.content));
   };
   const addEmpty = () => {
-    onFiles([...files, createEmptyFile(files)]);
+    onFiles([...files, { ...emptyFile, path: makeUpPath(files, '.conf'), isPathMadeUp: true }]);
     setChosen(files.length);
   };
   const handleDrop = async (event: DragEvent) => {
@@ -214,7 +165,7 @@ export function ConfigurationFilesSection({ title, translated, files, onFiles }:
   };
   const diagnostics = files.every(isEmptyFile) ? [] : translated.translation.diagnostics;
   return (
-    <section aria-labelledby={heading} class="configurations" onDrop={handleDrop}>
+    <section ref={section} aria-labelledby={heading} class="configurations" onDrop={handleDrop}>
       <details open={isOpen} onToggle={({ currentTarget: { open } }) => setOpen(open)}>
         <summary>
           <h2 id={heading}>{title}</h2>
@@ -226,14 +177,19 @@ export function ConfigurationFilesSection({ title, translated, files, onFiles }:
             title="File"
             names={files.map(({ path }) => path)}
             chosen={files.indexOf(file)}
-            onChoose={setChosen}
+            onChoose={(index) => {
+              setChosen(index);
+              setPlace(undefined);
+            }}
           />
         )}
         <ConfigFileEditor
+          key={Math.max(0, files.indexOf(file))}
           file={file}
+          plan={translated.subject?.plan}
           diagnostics={diagnostics}
           place={place}
-          onText={(text) => updateSelectedFile({ content: wrapTextAsFileContent(text) })}
+          onEdit={(edited) => updateSelectedFile(describeEdit(file, edited))}
         />
         {files.length > 0 && (
           <FileAndNodeNameFields {...{ file, files, translated, onFiles }} onChange={updateSelectedFile} />
@@ -251,23 +207,50 @@ export function ConfigurationFilesSection({ title, translated, files, onFiles }:
   );
 }
 
+function changeFile(
+  files: readonly PageFile[],
+  file: PageFile,
+  changed: Partial<PageFile>,
+): readonly PageFile[] {
+  return files.length === 0
+    ? [{ ...file, ...changed }]
+    : makePathsRelative(files.map((other) => (other === file ? { ...file, ...changed } : other)));
+}
+
+function describeEdit(file: PageFile, { text, history }: EditedText): Partial<PageFile> {
+  return {
+    content: wrapTextAsFileContent(text),
+    history,
+    uneditedContent: file.uneditedContent ?? file.content,
+  };
+}
+
+function askWhetherToReplace({ path }: PageFile): boolean {
+  return confirm(`Does this keepalived.conf replace ${path}? If you cancel, it is added as a further node.`);
+}
+
+/** The page stores nothing, because the files have passwords. So the browser must ask before edits are lost. */
+function useQuestionBeforeLeaving(isNeeded: boolean): void {
+  useLayoutEffect(() => {
+    const ask = (event: Event): void => event.preventDefault();
+    if (isNeeded) addEventListener('beforeunload', ask);
+    return () => removeEventListener('beforeunload', ask);
+  }, [isNeeded]);
+}
+
 /**
- * On a phone, collapses the file editor once, after the first successful translation. From then on, only the user opens
- * and closes the editor.
+ * On a phone, the first cluster appears above the editor. The editor then collapses, unless the user is typing in it.
+ * From then on, only the user opens and closes the editor.
  */
-function useCollapsedEditorOnSmallScreens(hasCluster: boolean) {
+function useCollapsedEditorOnSmallScreens(hasCluster: boolean, section: RefObject<HTMLElement | null>) {
   const openState = useState(true);
   const isDone = useRef(false);
   useLayoutEffect(() => {
-    if (!hasCluster || isDone.current) return;
+    if (!hasCluster) return;
+    const typedField = section.current?.querySelector('textarea:focus');
+    typedField?.scrollIntoView({ block: 'nearest' });
+    if (!isDone.current && !typedField && matchMedia('(max-width: 40rem)').matches) openState[1](false);
     isDone.current = true;
-    if (matchMedia('(max-width: 40rem)').matches) openState[1](false);
   }, [hasCluster]);
   return openState;
-}
-
-function createEmptyFile(files: readonly PageFile[]): PageFile {
-  let number = files.length + 1;
-  while (files.some(({ path }) => path === `node${number}.conf`)) number++;
-  return { ...emptyFile, path: `node${number}.conf` };
 }

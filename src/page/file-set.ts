@@ -13,6 +13,7 @@ import {
   type TranslateInput,
   type TranslateOptions,
 } from '../index.ts';
+import type { EditHistory } from './edit-history.ts';
 
 const readFileSelectedByUser = async (path: string, file: File): Promise<PageFile> => ({
   path,
@@ -82,6 +83,14 @@ export interface PageFile {
   readonly givenNodes?: readonly NodeInput[];
   /** True if `kp2pcm page` has read this file as kp2pcm.yaml, whatever its name. */
   readonly isSettings?: true;
+  /** Present once the user has typed into the file. */
+  readonly history?: EditHistory | undefined;
+  /** The content before the first edit. */
+  readonly uneditedContent?: FileContent | undefined;
+  /** True if the page has made up the path, which therefore names no node. */
+  readonly isPathMadeUp?: boolean;
+  /** True if the user has renamed this file, or has removed another file that belonged with it. */
+  readonly isRearranged?: boolean;
 }
 
 /** The options of the kp2pcm command that also work on the web page. */
@@ -99,6 +108,19 @@ export function isEmptyFile(file: PageFile): boolean {
   return file.content.kind === 'text' && getFileText(file).trim() === '';
 }
 
+/** True if the file has text that would be lost with the page. */
+export function hasTypedText(file: PageFile): boolean {
+  const { uneditedContent: content } = file;
+  return (
+    content !== undefined && !isEmptyFile(file) && getFileText(file) !== getFileText({ ...file, content })
+  );
+}
+
+/** True if the files differ from those on the user's disk, so that no command can read them there. */
+export function hasEdits(files: readonly PageFile[]): boolean {
+  return files.some((file) => file.uneditedContent || file.isPathMadeUp || file.isRearranged);
+}
+
 function isYamlFile({ path, isSettings, givenNodes }: PageFile): boolean {
   return isSettings ?? (!givenNodes && /\.ya?ml$/.test(path));
 }
@@ -107,23 +129,64 @@ const getFullPath = ({ place, path }: PageFile) => place ?? path;
 const isKeepalivedConf = (path: string) => /(?:^|\/)keepalived\.conf$/.test(path);
 
 /**
- * Adds files to the web page's list of files. A new file normally replaces an existing file with the same path.
- * The exception is a second `keepalived.conf` with different content, which is kept as the file of another node.
- * Browsers do not reveal the directory of a single file, so the files of two nodes can arrive with the same path.
+ * Adds files to the web page's list of files. A new file replaces an existing file with the same path.
+ * The exception is `keepalived.conf`. Browsers do not reveal the directory of a single file, so the files of all nodes
+ * arrive with that path.
+ * @param shouldReplace decides whether such a file is a new version of `similar`, or the file of a further node
  */
-export function addFiles(files: readonly PageFile[], added: readonly PageFile[]): readonly PageFile[] {
-  const all = files.filter((file) => !isEmptyFile(file));
+export function addFiles(
+  files: readonly PageFile[],
+  added: readonly PageFile[],
+  shouldReplace: (similar: PageFile) => boolean = () => false,
+): readonly PageFile[] {
+  const earlier = files.filter((file) => !isEmptyFile(file));
+  const all = [...earlier];
   for (const file of added) {
-    const existingIndex = all.findIndex((candidate) => getFullPath(candidate) === getFullPath(file));
-    if (existingIndex < 0) all.push(file);
-    else if (
-      getFullPath(file) === 'keepalived.conf' &&
-      getFileText(file) !== getFileText(all[existingIndex] ?? file)
-    )
-      all.push({ ...file, place: `node${all.length + 1}/keepalived.conf` });
-    else all[existingIndex] = { ...all[existingIndex], ...file };
+    const path = getFullPath(file);
+    const isAmbiguous = path === 'keepalived.conf';
+    const replaced = isAmbiguous
+      ? findEarlierCopy(file, all, (similar) => earlier.includes(similar) && shouldReplace(similar))
+      : (all.find((other) => getFullPath(other) === path) ?? earlier.find((other) => other.path === path));
+    if (replaced && all.includes(replaced))
+      all[all.indexOf(replaced)] = {
+        ...replaced,
+        content: file.content,
+        history: undefined,
+        uneditedContent: undefined,
+      };
+    else if (all.some((other) => getFullPath(other) === path))
+      all.push({ ...file, place: makeUpPath(all, '/keepalived.conf'), isPathMadeUp: true });
+    else all.push(file);
   }
   return makePathsRelative(all);
+}
+
+/** Finds the keepalived.conf that the user has chosen again. A second one with another text is taken for the peer's. */
+function findEarlierCopy(
+  file: PageFile,
+  files: readonly PageFile[],
+  shouldReplace: (similar: PageFile) => boolean,
+): PageFile | undefined {
+  const text = getFileText(file);
+  const candidates = files.filter(({ path }) => isKeepalivedConf(path));
+  const same = candidates.find((other) =>
+    [other.content, other.uneditedContent].some(
+      (content) => content && getFileText({ ...other, content }) === text,
+    ),
+  );
+  if (same || candidates.length < 2) return same;
+  const lines = new Set(text.split('\n'));
+  const countDifferences = (other: PageFile): number =>
+    lines.symmetricDifference(new Set(getFileText(other).split('\n'))).size;
+  const [similar] = candidates.toSorted((a, b) => countDifferences(a) - countDifferences(b));
+  return similar && shouldReplace(similar) ? similar : undefined;
+}
+
+/** Returns an unused path for the file of a further node, such as `node2.conf`. */
+export function makeUpPath(files: readonly PageFile[], ending: string): string {
+  let number = files.length + 1;
+  while (files.some(({ path }) => new RegExp(`^node${number}[./]`).test(path))) number++;
+  return `node${number}${ending}`;
 }
 
 /** Sets the path of each file relative to the common directory of all files, as the command line does. */
@@ -170,6 +233,8 @@ interface PreparedInput {
   readonly input: TranslateInput;
   readonly parsedYaml: ReadSettings | undefined;
   readonly commandArguments: readonly string[];
+  /** The made-up names of nodes among several files. No command gives this result, because it would need real names. */
+  readonly assumedNames: readonly string[];
 }
 
 export function buildTranslationInput(files: readonly PageFile[], options: PageOptions): PreparedInput {
@@ -195,6 +260,7 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
     input: { nodes: named.flatMap(({ nodes }) => nodes), files: toFileTree(files), options: others },
     parsedYaml: settings && parseCompanion(settings),
     commandArguments: [...flags, ...named.flatMap(({ words }) => words)],
+    assumedNames: named.flatMap(({ assumedName }) => assumedName ?? []),
   };
 }
 
@@ -202,7 +268,11 @@ export function buildTranslationInput(files: readonly PageFile[], options: PageO
  * Determines the names of the nodes that use a keepalived.conf. Also returns the kp2pcm arguments for that file, such
  * as `lb1=keepalived.conf`, so that the web page can show an equivalent command.
  */
-function determineNodeNamesForConfigFile(file: PageFile, index: number, isOnlyFile: boolean) {
+function determineNodeNamesForConfigFile(
+  file: PageFile,
+  index: number,
+  isOnlyFile: boolean,
+): { nodes: NodeInput[]; words: string[]; assumedName?: string } {
   const { path } = file;
   const typedNames = (file.nodes ?? '').split(',').flatMap((name) => name.trim() || []);
   if (file.givenNodes && typedNames.length === 0)
@@ -224,7 +294,12 @@ function determineNodeNamesForConfigFile(file: PageFile, index: number, isOnlyFi
       words: [`--nodes=${typedNames.join(',')}`, path],
     };
   const word = isUnnamed || name === nameFromFile ? path : `${name}=${path}`;
-  return { nodes: [{ ...input, name, named: !isUnnamed }], words: [word] };
+  const isMadeUp = typedNames.length === 0 && (file.isPathMadeUp || !(nameFromFile ?? nameFromDirectory));
+  return {
+    nodes: [{ ...input, name, named: !isUnnamed && !isMadeUp }],
+    words: [word],
+    ...(isMadeUp && !isUnnamed && { assumedName: name }),
+  };
 }
 
 function parseCompanion({ path, content }: PageFile): ReadSettings {

@@ -1,5 +1,7 @@
+import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Diagnostic, Span } from '../index.ts';
+import type { TranslatedFiles } from './translated.ts';
 
 /** The number of messages shown at first. The user can request more, in batches that keep the page responsive. */
 const initialMessageCount = 5;
@@ -24,11 +26,26 @@ function DetailText({ text }: { readonly text: string }) {
   );
 }
 
+/** Names the first error, for the places where its result is missing. */
+export function ErrorSummary({ translated }: { readonly translated: TranslatedFiles }): JSX.Element {
+  const error = translated.translation.diagnostics.find(({ severity }) => severity === 'error');
+  return (
+    <>
+      Error {error?.code}
+      {error?.at && ` in ${error.at.file}:${error.at.line}`}: {error?.summary}.
+      {error?.help !== undefined && ` What to do: ${error.help}`}
+    </>
+  );
+}
+
 /** Lists the messages with their advice. A click on a message's position opens that line in the editor. */
 export function DiagnosticList({ diagnostics, onOpen }: Props) {
   const [shownCount, setShownCount] = useState(initialMessageCount);
   const bySeverity = (['error', 'warning', 'note'] as const).map((severity) =>
-    diagnostics.filter((diagnostic) => diagnostic.severity === severity),
+    diagnostics
+      .filter((diagnostic) => diagnostic.severity === severity)
+      // A typing error comes first, because it usually causes other messages.
+      .sort((a, b) => Number(!a.suggestion) - Number(!b.suggestion)),
   );
   const counts = bySeverity.flatMap((some) =>
     some[0] ? `${some.length} ${some[0].severity}${some.length === 1 ? '' : 's'}` : [],

@@ -1,5 +1,5 @@
 import { lexer, type Token, type Tokens } from 'marked';
-import { useMemo, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import {
   type ArtefactName,
   compareBundles,
@@ -13,12 +13,12 @@ import {
   simulate,
   type VerificationSubject,
 } from '../index.ts';
-import { downloadArchive } from './archive.ts';
 import { TabSelector } from './choice.tsx';
 import { ClusterPicture } from './cluster-view.tsx';
 import { ConfigurationFilesSection } from './configurations.tsx';
-import type { PageFile, PageOptions } from './file-set.ts';
-import { formatCommandLine, type OriginalResult, useTranslation } from './translated.ts';
+import { DownloadRow } from './download.tsx';
+import { hasTypedText, type PageFile, type PageOptions } from './file-set.ts';
+import { type OriginalResult, type TranslatedFiles, useTranslation } from './translated.ts';
 
 /**
  * Displays Markdown text, such as the migration report. The elements are built directly from the Markdown tokens,
@@ -79,6 +79,9 @@ function renderMarkdownToken(token: Token, key: number) {
       return <em key={key}>{renderChildTokens(token)}</em>;
     case 'br':
       return <br key={key} />;
+    case 'html':
+      // A table of Markdown has no other way to break a line.
+      return token.raw === '<br>' ? <br key={key} /> : token.raw;
     case 'checkbox':
       return <span key={key}>☐ </span>;
     case 'space':
@@ -118,31 +121,57 @@ interface ChangesProps {
    */
   readonly files: readonly PageFile[];
   readonly options: PageOptions;
+  /** False if there is no cluster to compare. A comparison that has begun stays. */
+  readonly isOffered: boolean;
 }
+
+type ComparedFiles = Readonly<Record<'old' | 'fresh', readonly PageFile[]>>;
 
 /**
  * The section that compares an old and a new configuration. It shows the output of `kp2pcm diff`, a picture of each
  * cluster, and two editors.
  */
-export function ConfigComparisonSection({ files, options }: ChangesProps) {
-  const [isOpen, setOpen] = useState(false);
+export function ConfigComparisonSection({ files, options, isOffered }: ChangesProps) {
+  const [compared, setCompared] = useState<ComparedFiles>();
+  const section = useRef<HTMLElement>(null);
+  const isOpen = compared !== undefined;
+  useLayoutEffect(() => {
+    if (isOpen) section.current?.scrollIntoView();
+  }, [isOpen]);
+  if (!isOpen && !isOffered) return null;
+  const isOnlyHere = (file: PageFile): boolean =>
+    hasTypedText(file) && !files.some(({ content }) => content === file.content);
+  const toggle = (): void => {
+    if (!compared) setCompared({ old: files, fresh: files });
+    else if (
+      ![...compared.old, ...compared.fresh].some(isOnlyHere) ||
+      confirm('End the comparison? Your edits in “Old” and “New” will be lost.')
+    )
+      setCompared(undefined);
+  };
   return (
-    <section aria-labelledby="changes">
+    <section ref={section} aria-labelledby="changes">
       <h2 id="changes">What changes</h2>
-      {isOpen && <OldAndNewConfigEditors files={files} options={options} />}
       <div class="row">
-        <button type="button" onClick={() => setOpen(!isOpen)}>
+        <button type="button" onClick={toggle}>
           {isOpen ? 'End the comparison' : 'Compare with another configuration'}
         </button>
         {!isOpen && <span class="hint">What would a change of the configuration mean for the cluster?</span>}
       </div>
+      {compared && <OldAndNewConfigEditors compared={compared} options={options} onCompared={setCompared} />}
     </section>
   );
 }
 
-function OldAndNewConfigEditors({ files, options }: ChangesProps) {
-  const [old, setOld] = useState(files);
-  const [fresh, setFresh] = useState(files);
+interface EditorsProps {
+  readonly compared: ComparedFiles;
+  readonly options: PageOptions;
+  readonly onCompared: (compared: ComparedFiles) => void;
+}
+
+function OldAndNewConfigEditors({ compared: { old, fresh }, options, onCompared }: EditorsProps) {
+  const setOld = (files: readonly PageFile[]): void => onCompared({ old: files, fresh });
+  const setFresh = (files: readonly PageFile[]): void => onCompared({ old, fresh: files });
   const before = useTranslation(old, options);
   const after = useTranslation(fresh, options, before.subject?.plan);
   return (
@@ -174,7 +203,7 @@ function ConfigDifferencesView({ before, after }: Sides) {
   }, [before, after]);
   return (
     <>
-      <div role="status">
+      <div role="status" class="differences">
         {answer.split('\n').map((line, index) => (
           <p key={index} class={line.startsWith(' ') ? 'item' : ''}>
             {line}
@@ -242,11 +271,9 @@ function ClusterDiagramHighlightingVipChanges({
 }
 
 interface ResultViewProps {
-  readonly subject: VerificationSubject;
-  /** True if the edited files now have an error, so the page shows the output of the last successful translation. */
-  readonly isOld: boolean;
-  /** The kp2pcm command line arguments that would produce the same output as the page. */
-  readonly words: readonly string[];
+  /** The last cluster that was translated without an error. */
+  readonly subject: VerificationSubject | undefined;
+  readonly translated: TranslatedFiles;
   readonly original: OriginalResult | undefined;
   readonly options: PageOptions;
   readonly onOptions: (options: PageOptions) => void;
@@ -258,14 +285,12 @@ const markdownFiles: Readonly<Record<string, ArtefactName>> = {
   Runbook: 'RUNBOOK.md',
 };
 
-const maskNotice =
-  'Do not run these scripts: they were made from files with masked secrets. This command writes the real ones:';
-
 /** Shows the generated files, the options that affect them, and the command that writes them. */
-export function GeneratedFilesView({ subject, isOld, words, original, options, onOptions }: ResultViewProps) {
+export function GeneratedFilesView({ subject, translated, original, options, onOptions }: ResultViewProps) {
   const [view, setView] = useState<(typeof views)[number]>('Report');
-  const { plan } = subject;
+  const plan = subject?.plan;
   const text = useMemo(() => {
+    if (!plan) return '';
     if (view === 'pcs commands') return emitTarget(plan, 'configure.sh', options.pcs).value ?? '';
     const [file] = emitArtefacts(plan, [markdownFiles[view] ?? 'migrate.sh'], options.pcs);
     // Cut off migrate.sh at the comment "Below this line nothing depends …", because the rest of the script is only
@@ -274,25 +299,10 @@ export function GeneratedFilesView({ subject, isOld, words, original, options, o
       ? (file?.text ?? '')
       : (file?.text.replace(/\n# Below this line nothing depends[\s\S]*/, '') ?? '');
   }, [plan, view, options.pcs]);
-  const command = formatCommandLine(words, original?.output);
   return (
-    <section aria-labelledby="result" class={isOld ? 'old' : ''}>
+    <section aria-labelledby="result" class={translated.subject ? '' : 'old'}>
       <h2 id="result">The result</h2>
-      <div class="row">
-        <button
-          type="button"
-          class="main"
-          disabled={isOld}
-          onClick={() => downloadArchive(plan, words, options)}
-        >
-          Download all files
-        </button>
-        <span class="hint">
-          {original?.isChangedByMasks ? maskNotice : 'This command writes the same files:'}
-        </span>
-        <code class="command">{command}</code>
-        <CopyButton text={command} />
-      </div>
+      <DownloadRow translated={translated} original={original} />
       <OptionsForm options={options} onOptions={onOptions} />
       <TabSelector
         title="Show"
@@ -370,19 +380,5 @@ function OptionsForm({ options, onOptions }: Pick<ResultViewProps, 'options' | '
         </label>
       </div>
     </details>
-  );
-}
-
-function CopyButton({ text }: { readonly text: string }) {
-  const [copied, setCopied] = useState('');
-  const copy = () =>
-    navigator.clipboard.writeText(text).then(
-      () => setCopied(text),
-      () => getSelection()?.selectAllChildren(document.querySelector('.command') ?? document.body),
-    );
-  return (
-    <button type="button" onClick={copy}>
-      {copied === text ? 'Copied' : 'Copy the command'}
-    </button>
   );
 }

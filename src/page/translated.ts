@@ -63,6 +63,8 @@ export interface TranslatedFiles {
   readonly missing: readonly string[];
   /** The kp2pcm command line arguments that would produce the same translation as the page. */
   readonly words: readonly string[];
+  /** The node names that the page has made up, if they keep `words` from giving the same translation. */
+  readonly assumedNames: readonly string[];
 }
 
 export function translateFiles(
@@ -71,13 +73,18 @@ export function translateFiles(
   earlierPlan?: Plan,
 ): TranslatedFiles {
   const allOptions = earlierPlan ? { ...options, earlierPlan } : options;
-  const { input, parsedYaml: read, commandArguments: words } = buildTranslationInput(files, allOptions);
+  const {
+    input,
+    parsedYaml: read,
+    commandArguments: words,
+    assumedNames,
+  } = buildTranslationInput(files, allOptions);
   const translation = translateGiven(input, { read, bystander: options.bystander });
   const { plan, elections, diagnostics } = translation;
   const missing = (plan?.nodes ?? []).flatMap(({ name, file }) => (file === undefined ? name : []));
   const subject = plan &&
     elections && { plan, elections: addPeersWithoutConfigFile(elections, plan), diagnostics };
-  return { files, options, translation, words, missing, ...(subject && { subject }) };
+  return { files, options, translation, words, assumedNames, missing, ...(subject && { subject }) };
 }
 
 export function formatCommandLine(words: readonly string[], output = 'migration'): string {

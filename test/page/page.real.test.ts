@@ -1,17 +1,14 @@
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import axe, { type AxeResults } from 'axe-core';
-import { strFromU8, unzipSync } from 'fflate';
-import type { ElementHandle } from 'puppeteer-core';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runCli } from '../../src/cli/dispatch-command.ts';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { buildExampleKeepalivedConf } from '../example-clusters.ts';
 import { requireTool } from '../require-tool.ts';
 import { type OpenPage, type PageBrowser, startBrowser } from './browser.ts';
+import { describeEditing } from './editing.ts';
+import { readOutputDirectory, readSampleFile, runKp2pcmIn } from './sample.ts';
 
 const ready = requireTool('chromium');
-const sample = new URL('../../fixtures/start/haproxy-pair/', import.meta.url);
-const readSampleFile = (name: string) => readFileSync(new URL(name, sample), 'utf8');
 
 describe.skipIf(!ready)('the web page in Chromium', () => {
   let browser: PageBrowser;
@@ -22,15 +19,12 @@ describe.skipIf(!ready)('the web page in Chromium', () => {
   });
   afterAll(() => browser?.close());
 
-  /** Runs the kp2pcm command in the directory with the test configurations, and returns its standard output. */
-  async function runKp2pcm(...words: readonly string[]): Promise<string> {
-    const output: string[] = [];
-    const sink = { write: (text: string) => void output.push(text), isTTY: false };
-    const silent = { write: () => {}, isTTY: false };
-    const io = { cwd: browser.folder, env: {}, stdin: process.stdin, page: () => browser.html };
-    await runCli(words, { ...io, stdout: sink, stderr: silent });
-    return output.join('');
-  }
+  afterEach(() => browser.closePages());
+
+  describeEditing(() => browser);
+
+  const runKp2pcm = (...words: readonly string[]): Promise<string> =>
+    runKp2pcmIn(browser.folder, browser, words);
 
   async function openExample(): Promise<OpenPage> {
     const open = await browser.open();
@@ -70,8 +64,7 @@ describe.skipIf(!ready)('the web page in Chromium', () => {
 
   it('loads chosen and dropped files, updates after an edit, and selects the word that a message points to', async () => {
     const open = await browser.open();
-    const input = (await open.page.$('input[type=file]')) as ElementHandle<HTMLInputElement>;
-    await input.uploadFile(join(browser.folder, 'lb1.conf'));
+    await open.chooseFiles(join(browser.folder, 'lb1.conf'));
     await open.waitForText('The configuration of node2 is only assumed');
     await open.click('button', 'Switch off lb1');
     await open.waitForText('Pacemaker moves the VIPs to node2');
@@ -137,10 +130,9 @@ describe.skipIf(!ready)('the web page in Chromium', () => {
 
   it('does not predict a failover for a VIP that follows the promoted database', async () => {
     const open = await browser.open();
-    const input = (await open.page.$('input[type=file]')) as ElementHandle<HTMLInputElement>;
     const folder = new URL('../../fixtures/companion/follows-database/', import.meta.url);
     const files = ['db1.conf', 'db2.conf', 'kp2pcm.yaml'].map((name) => new URL(name, folder).pathname);
-    await input.uploadFile(...files);
+    await open.chooseFiles(...files);
     await open.waitForText('VI_REDIS runs where redis-clone is promoted');
     await open.click('button', 'Switch off db1');
     await open.waitForText('db1 fails');
@@ -187,20 +179,10 @@ describe.skipIf(!ready)('the web page in Chromium', () => {
     const open = await openExample();
     await open.page.select('select', '2.3.4');
     await open.waitForText('--keepalived=2.3.4');
-    const session = await open.page.createCDPSession();
-    await session.send('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: browser.folder });
-    await open.click('button', 'Download all files');
-    const archive = join(browser.folder, 'migration.zip');
-    await expect.poll(() => existsSync(archive)).toBe(true);
+    const files = await open.download();
     const command = await open.page.$eval('.command', (element) => element.textContent ?? '');
     await runKp2pcm(...command.split(' ').slice(1));
-    const folder = join(browser.folder, 'migration');
-    const written = readdirSync(folder).map((name) => [
-      `migration/${name}`,
-      readFileSync(join(folder, name), 'utf8'),
-    ]);
-    const files = Object.entries(unzipSync(readFileSync(archive)));
-    expect(new Map(files.map(([name, bytes]) => [name, strFromU8(bytes)]))).toEqual(new Map(written as []));
+    expect(files).toEqual(readOutputDirectory(browser.folder));
     expectNoRequestsOrErrors(open);
   });
 
@@ -214,7 +196,7 @@ describe.skipIf(!ready)('the web page in Chromium', () => {
     await open.click('radio', 'lb2.conf', 'New');
     await open.type('Text of lb2.conf', changed, 'New');
     await open.waitForText('VI_WEB is now active on lb2');
-    const lines = await open.page.$$eval('#changes + [role=status] p, .commands', (elements) =>
+    const lines = await open.page.$$eval('.differences p, details > .commands', (elements) =>
       elements.flatMap((element) => (element.textContent ?? '').split('\n')),
     );
     const diff = await runKp2pcm('diff', 'lb1=lb1.conf,lb2=lb2.conf', 'lb1=lb1.conf,lb2=new-lb2.conf');
