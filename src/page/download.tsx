@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { maskedSecret, type Plan } from '../index.ts';
-import { downloadArchive, editedDirectory } from './archive.ts';
+import { downloadArchive } from './archive.ts';
 import { getFileText, hasEdits } from './file-set.ts';
 import { ErrorSummary } from './messages.tsx';
 import { formatCommandLine, type OriginalResult, type TranslatedFiles } from './translated.ts';
@@ -26,8 +26,7 @@ export function DownloadRow(props: DownloadProps): JSX.Element {
   const { translated, original } = props;
   const plan = translated.subject?.plan;
   const isMasked = plan !== undefined && isSpoiltByMasks(plan, props);
-  const isInArchive = hasEdits(translated.files) && !isMasked;
-  const command = formatCommandLine(translated.words, isInArchive ? undefined : original?.output);
+  const command = formatCommandLine(translated.words, original?.output);
   return (
     <div class="row download">
       <button
@@ -51,20 +50,17 @@ export function DownloadRow(props: DownloadProps): JSX.Element {
   );
 }
 
-function introduceCommand({ translated, original }: DownloadProps, isMasked: boolean): string {
+function introduceCommand({ translated }: DownloadProps, isMasked: boolean): string {
   const { files, assumedNames } = translated;
   const isEdited = hasEdits(files);
   if (isMasked) {
     const remedy = isEdited ? 'Make your edits in the original files' : 'Use the original files';
     return `Do not run the scripts below: they were made from files with masked secrets (${maskedSecret}). ${remedy}, and run kp2pcm on them${assumedNames.length > 0 ? '.' : ':'}`;
   }
-  const contents = isEdited
-    ? `The archive also has the files of the editor, with their ${original ? 'masks' : 'passwords'}. `
-    : '';
   if (assumedNames.length > 0)
-    return `${contents}These node names are only assumed: ${assumedNames.join(', ')}. Type the real ones into the field “Node” of each file, or migrate.sh will ask for them.`;
+    return `These node names are only assumed: ${assumedNames.join(', ')}. Type the real ones into the field “Node” of each file, or migrate.sh will ask for them.`;
   return isEdited
-    ? `${contents}In its directory “${editedDirectory}”, this command writes the same files:`
+    ? 'The archive lacks the files of the editor, which may have passwords. Once you have saved their texts under the names in this command, it writes the same files:'
     : 'This command writes the same files:';
 }
 

@@ -167,11 +167,11 @@ export function describeEditing(getBrowser: () => PageBrowser): void {
       },
     );
 
-    it('assumes the names of pasted files, and with real names has the files for its command', async () => {
+    it('assumes the names of pasted files, and with real names equals the output of its command', async () => {
       const open = await pasteTwoFiles();
       await open.waitForText('These node names are only assumed: node1, node2.');
       expect(await open.readTexts('.command')).toEqual([]);
-      expect((await open.download()).get('edited/migration/migrate.sh')).toMatch(
+      expect((await open.download()).get('migration/migrate.sh')).toMatch(
         /^ASSUMED=.*NODE1 priority VI_WEB 150.*NODE2 priority VI_WEB 100/ms,
       );
       await open.type('Node', 'b');
@@ -180,14 +180,11 @@ export function describeEditing(getBrowser: () => PageBrowser): void {
       const edited = lb1.replace('priority 150', 'priority 140');
       await open.paste(edited);
       await open.waitForText('Keepalived priority: 140');
-      const files = new Map(
-        [...(await open.download())].map(([path, text]) => [path.slice('edited/'.length), text]),
-      );
-      const inputs = [...files].filter(([path]) => !path.startsWith('migration/'));
-      expect(Object.fromEntries(inputs)).toEqual({ 'keepalived.conf': edited, 'node2.conf': lb2 });
-      const folder = writeFiles(inputs);
+      await open.waitForText('Once you have saved their texts');
+      const files = await open.download();
+      const folder = writeFiles(Object.entries({ 'keepalived.conf': edited, 'node2.conf': lb2 }));
       await runKp2pcmIn(folder, getBrowser(), (await open.readTexts('.command')).join().split(' ').slice(1));
-      expect(files).toEqual(new Map([...inputs, ...readOutputDirectory(folder)]));
+      expect(files).toEqual(new Map(readOutputDirectory(folder)));
     });
 
     it('says beside its button which error disables it', async () => {
