@@ -8,6 +8,7 @@ import { type IpAddress, isLinkLocal, toIpAddressKey } from '../keepalived/words
 import { listLinksFromFacts } from './collected-links.ts';
 import type { ClusterNode, FailoverInstance, Member } from './failover-cluster.ts';
 import { clusterFindings } from './findings.ts';
+import { findImpliedLead } from './implied-peer.ts';
 
 /** Returns the nodes of the cluster. If the configuration of only one node is given, placeholder peers are added. */
 export function buildClusterNodes(
@@ -70,7 +71,15 @@ function reportMissingPeerConfigs(
   configuration: NodeConfiguration,
   placeholderNodes: readonly ClusterNode[],
 ): Diagnostic {
-  const master = configuration.instances.some(({ state }) => state.value === 'MASTER');
+  const [lead = 0, ...otherLeads] = new Set(
+    configuration.instances.map((one) => findImpliedLead(one, placeholderNodes.length, one.preempts.value)),
+  );
+  const priority =
+    otherLeads.length > 0
+      ? 'the priority that the state of each instance implies'
+      : lead === 0
+        ? 'the same priority as this node'
+        : `a slightly ${lead < 0 ? 'lower' : 'higher'} priority`;
   const [first] = configuration.instances;
   const names = placeholderNodes.map(({ name }) => name).join(', ');
   return report(clusterFindings.peersUnknown, {
@@ -78,9 +87,7 @@ function reportMissingPeerConfigs(
     detail:
       'The scripts assume ' +
       `${placeholderNodes.length === 1 ? 'one peer' : `${placeholderNodes.length} peers`} (${names}) with ` +
-      (master
-        ? `a slightly lower priority${configuration.instances.length > 1 ? ' where this file has state MASTER, and the same priority elsewhere' : ''}. `
-        : 'the same priority as this node. ') +
+      `${priority}. ` +
       'migrate.sh stops if that is wrong.',
     at: first?.directive.directive.span,
     help: 'give the files of all nodes: kp2pcm lb1=lb1.conf lb2=lb2.conf',

@@ -23,7 +23,7 @@ const comparedLists = matchFirstWord([
 const comparedKeywords = matchFirstWord([
   'interface|virtual_router_id|state|priority|nopreempt|preempt_delay|dont_track_primary|use_vmac',
   'use_ipvlan|accept|no_accept|strict_mode|vrrp_strict|notify(_master|_backup|_fault|_stop)?',
-  'script|script_user|user|interval|timeout|rise|fall|weight|file|process|real_server',
+  'script|script_user|user|interval|timeout|rise|fall|weight|file|process|real_server|sync_group_tracking_weight',
   '(vrrp_|lvs_)?notify_fifo(_script)?|(vrrp_)?notify_priority_changes',
 ]);
 
@@ -63,7 +63,7 @@ function isCompared(openBlocks: readonly string[], text: string): boolean {
 }
 
 /** Removes quotes and extra spaces. Other characters than ASCII become `?`, so that the encoding does not matter. */
-function normalizeLine(line: string): string {
+export function normalizeLine(line: string): string {
   return line
     .replaceAll('"', '')
     .replace(/[ \t]+/g, ' ')

@@ -50,6 +50,7 @@ import { computeNodeScores, translateNopreemptToStickiness } from './model/score
 import { keepTotalStickinessFinite } from './model/stickiness-limit.ts';
 import { findScriptFilesRequiredOnNodes } from './needed-scripts.ts';
 import { buildReportEntryForEachDirective, defaultRuleName } from './outcomes.ts';
+import { describeAssumedPeers, rememberEqualPeer } from './placement/assumed-peers.ts';
 import { decideWhichResourceAgentsToUse } from './profile.ts';
 import { linkGroupToPromotableClone } from './replication/followed-resource.ts';
 import { movePrimariesAfterFailures } from './replication/moving-primary.ts';
@@ -81,7 +82,10 @@ export function buildPlan(
 ): Reported<PlanBody | undefined> {
   const ids = new ElementIds();
   const allGroups = mapInstancesToResourceGroups(cluster, ids, options).map((group) =>
-    linkGroupToPromotableClone(mergeVipsIntoSharedResources(group, ids), options.companion),
+    linkGroupToPromotableClone(
+      mergeVipsIntoSharedResources(rememberEqualPeer(group, options.earlierPlan), ids),
+      options.companion,
+    ),
   );
   const groups = allGroups.filter(
     ({ addresses, duplicateVips }) => addresses.length > 0 || duplicateVips.length === 0,
@@ -206,6 +210,7 @@ function assemblePlan(
     ...(scripts.length > 0 && { scripts }),
     ...describeGivenFiles(cluster),
     ...describeSystems(cluster),
+    ...describeAssumedPeers(cluster, groups),
     ...(context.standbys.forPlan && { keepalivedStops: context.standbys.forPlan }),
     ...(replacedScripts.length > 0 && { replacedScripts }),
     ...(dataScripts.length > 0 && { dataScripts }),
@@ -241,7 +246,7 @@ function describeSystems({ configurations }: FailoverCluster): Pick<PlanBody, 'u
 
 /** Collects one field, such as `resources`, from the results of all translation rules into a single list. */
 function collectFromTranslationResults<
-  Name extends Exclude<keyof Contribution, 'cluster' | 'hasAllNotifyFiles' | 'advice'>,
+  Name extends Exclude<keyof Contribution, 'cluster' | 'hasAllNotifyFiles' | 'advice' | 'unknownAboutPeers'>,
 >(ruleResults: readonly Contribution[], fieldName: Name) {
   return ruleResults.flatMap(
     (part): readonly NonNullable<Contribution[Name]>[number][] => part[fieldName] ?? [],

@@ -100,7 +100,7 @@ function translateConfigurations(
   const planned = buildPlan(cluster.value, readerLines, completed.value);
   const body = planned.value && {
     ...planned.value,
-    assumedSettings: mergeAssumedSettings(readings),
+    assumedSettings: [...mergeAssumedSettings(readings), ...(planned.value.assumedSettings ?? [])],
     ...listCommandsWithSecrets(planned.value, readings),
   };
   const planMessages = [

@@ -49,6 +49,17 @@ describe('after migrate.sh, the terminal', () => {
     expect((await run(`${option} keepalived.conf`)).stdout).toMatch(/^#!.*\n# Gives .* back to Keepalived/);
   });
 
+  it('asks for the other file if one cannot tell, with a command that leads to the run', async () => {
+    const [lb1 = '', lb2 = ''] = [150, 100].map((priority) =>
+      buildSampleKeepalivedConf(priority, 'nopreempt\n'),
+    );
+    write({ 'lb1.conf': lb1, 'lb2.conf': lb2 });
+    const request = /\nNext: give the files of all nodes, because .*: kp2pcm (.*) > migrate\.sh\n$/;
+    const [, files = ''] = request.exec((await run('lb1.conf')).stderr) ?? [];
+    expect(files).toBe('lb1=lb1.conf lb2=lb2.conf');
+    expect((await run(files)).stderr).toMatch(/\nNext: read the script.* --install\n$/);
+  });
+
   it('puts an open risk before the run', async () => {
     write({
       'keepalived.conf': buildSampleKeepalivedConf(

@@ -181,7 +181,10 @@ describe('in a sync group,', () => {
 describe('with the file of only one node,', () => {
   it.each([
     ['state MASTER\npriority 150', ['VI_1 prefers node1=150', 'VI_1 prefers node2=149']],
-    ['state BACKUP\npriority 100', ['VI_1 prefers node1=100', 'VI_1 prefers node2=100']],
+    ['state MASTER\npriority 150\nstrict_mode', ['VI_1 prefers node1=150', 'VI_1 prefers node2=149']],
+    ['state BACKUP\npriority 100', ['VI_1 prefers node1=100', 'VI_1 prefers node2=101']],
+    ['state BACKUP\npriority 100\nnopreempt', ['VI_1 prefers node1=100', 'VI_1 prefers node2=100']],
+    ['priority 100', ['VI_1 prefers node1=100', 'VI_1 prefers node2=100']],
   ])('%j gives the assumed peer the location scores %j', (state, expected) => {
     const { plan, diagnostics } = translateSingleFile(renderVrrpInstance({ lines: state }));
     expect(formatConstraints(plan?.constraints ?? []).filter((line) => line.includes('prefers'))).toEqual(
@@ -189,6 +192,35 @@ describe('with the file of only one node,', () => {
     );
     expect(plan?.nodes.map(({ variable }) => variable)).toEqual(['NODE1', 'NODE2']);
     expect(listDiagnosticCodes({ diagnostics })).toContain('KP202');
+  });
+
+  it('a stored plan keeps its equal scores, so that an update moves no VIP', () => {
+    const earlierPlan = translateSingleFile(renderVrrpInstance()).plan;
+    const { plan } = translateSingleFile(
+      renderVrrpInstance({ lines: 'state BACKUP' }),
+      earlierPlan && { earlierPlan },
+    );
+    expect(plan?.instances[0]?.nodes.map(({ score }) => score)).toEqual([100, 100]);
+  });
+
+  it.each([
+    ['state MASTER\npriority 150\ntrack_script {\na weight -20\n}', undefined],
+    ['state MASTER\npriority 101\ntrack_script {\na weight 2\n}', undefined],
+    ['state BACKUP\npriority 100\ntrack_script {\na weight -20\n}', undefined],
+    ['state BACKUP\npriority 100\ntrack_script {\na weight 2\n}', 'whether the weights move VI_1'],
+    [
+      'state MASTER\npriority 150\ntrack_script {\na weight -30\nb weight -30\n}',
+      'whether the weights move VI_1',
+    ],
+    ['state BACKUP\nnopreempt', 'whether the peer has nopreempt in VI_1'],
+    ['state BACKUP\npreempt_delay 30', 'which node VI_1 prefers'],
+    ['priority 100', 'which node VI_1 prefers'],
+    ['state MASTER\npriority 150\nunicast_peer {\n10.0.0.2\n10.0.0.3\n}', 'the order of the peers'],
+  ])('%j leaves open: %s', (lines, unknown) => {
+    const before = 'vrrp_script a {\nscript /bin/a\n}\nvrrp_script b {\nscript /bin/b\n}\n';
+    expect(translateSingleFile(renderVrrpInstance({ before, lines })).plan).toSatisfy(
+      (plan) => plan.unknownAboutPeers === unknown,
+    );
   });
 });
 

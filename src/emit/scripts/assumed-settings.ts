@@ -23,7 +23,9 @@ export function renderAssumedSettingsFunction({ assumedSettings = [], nodes }: P
   ]);
   return [
     '# The plan assumes these settings in keepalived.conf. The script checks each node.',
-    ...(peers.length > 0 ? ['# The file of a peer was not translated, so its priority may differ.'] : []),
+    ...(peers.length > 0
+      ? ['# The file of a peer was not translated, so a range is assumed for its priority.']
+      : []),
     ...(assumedSettings.some(({ setting }) => /[$`\\]/.test(setting))
       ? ['# shellcheck disable=SC2016,SC1003 # special characters in single quotes are meant literally']
       : []),

@@ -113,7 +113,7 @@ export function applyKeepalivedRulesToSyncGroups(
           'Keepalived logs a message and uses weight 0, so the group cannot run on a node where this check fails.',
         help: 'write weight 0, or give the instance a lower priority',
       });
-      return { ...entry, weight: 0 };
+      return { ...entry, weight: 0, hadWeight: true };
     };
     return {
       ...group,
@@ -265,5 +265,5 @@ function dropTrackEntryOrResetItsWeight(
     detail: resetMessage?.detail ?? 'Keepalived drops the entry: the instance runs without this check.',
     help: resetMessage?.help ?? `write weight 0, or ${wayToKeepWeight}`,
   });
-  return resetMessage ? [{ ...trackEntry, weight: 0 }] : [];
+  return resetMessage ? [{ ...trackEntry, weight: 0, hadWeight: true }] : [];
 }

@@ -132,7 +132,13 @@ function readStatePriorityAndPreemption(
     );
   }
   const state: Setting<State> = isKept ? configuredState : { value: stateFromPriority };
-  return { state, priority, ...readPreemptionSettings(block, state.value, priority.value, strict, log) };
+  return {
+    state,
+    priority,
+    /** True if nopreempt would stay in effect with `state MASTER`. */
+    masterKeepsNopreempt: strict || mustWaitForAdvert || !isReleaseAtLeast(log.release, '2.0.0'),
+    ...readPreemptionSettings(block, state.value, priority.value, strict, log),
+  };
 }
 
 /**

@@ -24,6 +24,8 @@ export interface TrackEntry {
   readonly reverse: boolean;
   /** True for a BFD session that Keepalived never opens, and that is therefore always down. */
   readonly isNeverUp?: true;
+  /** True if Keepalived has replaced the configured weight with 0. */
+  readonly hadWeight?: true;
   readonly from: BoundDirective;
 }
 /** The scripts, interfaces, files, processes and BFD sessions that an instance or sync group tracks. */

@@ -38,6 +38,8 @@ export interface MovingGroup {
   readonly id: string;
   readonly source: FailoverGroup;
   readonly profile: AgentProfile;
+  /** True if the stored plan gives a peer without a file the same score as the given node. */
+  readonly hadEqualPeer?: boolean;
   readonly addresses: readonly MovingAddress[];
   /** The VIPs that get no resource in this group, because another vrrp_instance has configured the same VIP first. */
   readonly duplicateVips: readonly DuplicateVip[];

@@ -4,6 +4,7 @@ import {
   listInstanceConfigsWithNodeNames,
   type MemberOf,
 } from '../../cluster/failover-cluster.ts';
+import { findImpliedLead, type PeerLead } from '../../cluster/implied-peer.ts';
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
@@ -106,8 +107,8 @@ export function computePreemptDelays(group: MovingGroup) {
   const members = listInstanceConfigsWithNodeNames(group.source);
   const waits = group.nodes.map((node) => {
     const nodeMembers = members.filter((member) => member.node === node);
-    // A node whose keepalived.conf was not given is assumed to have the longest preempt_delay of the other nodes.
-    const delays = (nodeMembers.length > 0 ? nodeMembers : members).map(
+    // A peer without a file is assumed to have the same preempt_delay, unless it is the MASTER, which has none.
+    const delays = (nodeMembers.length > 0 || guessLeadOfPeers(group) > 0 ? nodeMembers : members).map(
       ({ configured }) => configured.preemptDelayMs.value,
     );
     return { node, delayS: Math.ceil(Math.max(0, ...delays) / 1000) };
@@ -153,11 +154,15 @@ export function computeBaseScores(group: MovingGroup) {
   const [firstInstance] = instances.flatMap((instance) => instance ?? []);
   const ranges = group.nodes.map((node, place) => {
     const instance = instances[place];
-    const given = instance ? instance.priority.value : firstInstance ? guessPeerPriority(firstInstance) : 100;
+    const given =
+      instance?.priority.value ?? (firstInstance?.priority.value ?? 100) + guessLeadOfPeers(group);
     // Compute how far tracking weights can change this node's priority. If kp2pcm does not have the node's
     // keepalived.conf, copy the weights from another node.
-    const { constant, lowest } = computeWeightRange(effects, instance ? node : (effects[0]?.node ?? node));
-    const most = given === ownerPriority ? 0 : given + computeWeightRange(effects, node).highest;
+    const { constant, lowest, highest } = computeWeightRange(
+      effects,
+      instance ? node : (effects[0]?.node ?? node),
+    );
+    const most = given === ownerPriority ? 0 : given + highest;
     return { node, instance, given, base: given + constant, lowest: given + lowest, most };
   });
   const most = Math.max(...ranges.map((range) => range.most));
@@ -196,11 +201,12 @@ export function computeBaseScores(group: MovingGroup) {
   };
 }
 
-/**
- * Guesses the VRRP priority of a peer node whose keepalived.conf was not given to kp2pcm. If the given instance has
- * `state MASTER`, the guess is its priority minus 1. In all other cases, the guess is the same priority. The two
- * priorities are kept close so that a failed track script can cause a failover even if its weight is small.
- */
-function guessPeerPriority({ state, priority }: VrrpInstance): number {
-  return state.value === 'MASTER' ? Math.max(0, priority.value - 1) : priority.value;
+/** Returns the lead of the peers whose files were not given. Like the scores, it follows the group's first instance. */
+export function guessLeadOfPeers(group: MovingGroup): PeerLead {
+  const [first] = listInstanceConfigsWithNodeNames(group.source);
+  if (!first) return 0;
+  const failsBack = !translateNopreemptToStickiness(group).sticky;
+  const lead = findImpliedLead(first.configured, group.nodes.length - 1, failsBack);
+  // An update does not compare the files on the nodes, so a guess must not move the VIPs of a running cluster.
+  return lead > 0 && group.hadEqualPeer ? 0 : lead;
 }

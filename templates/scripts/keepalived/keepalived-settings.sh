@@ -8,7 +8,7 @@ node_list_keepalived_settings() { # UNIT
       lists = "virtual_(ipaddress|ipaddress_excluded|routes|rules)|track_(script|interface|file|process|bfd)|group"
       keywords = "interface|virtual_router_id|state|priority|nopreempt|preempt_delay|dont_track_primary|use_vmac"
       keywords = keywords "|use_ipvlan|accept|no_accept|strict_mode|vrrp_strict|notify(_master|_backup|_fault|_stop)?"
-      keywords = keywords "|script|script_user|user|interval|timeout|rise|fall|weight|file|process|real_server"
+      keywords = keywords "|script|script_user|user|interval|timeout|rise|fall|weight|file|process|real_server|sync_group_tracking_weight"
       keywords = keywords "|(vrrp_|lvs_)?notify_fifo(_script)?|(vrrp_)?notify_priority_changes"
       statics = "static_(ipaddress|routes|rules)"
     }

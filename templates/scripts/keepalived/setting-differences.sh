@@ -1,6 +1,6 @@
 # Prints the differences between this node's keepalived.conf and the settings that the plan assumes, one in each line.
-# The assumed setting `peer` means that the plan was made from the file of another node. The priority, nopreempt and
-# preempt_delay may then differ, unless that changes which node the VIPs prefer, or a weight would no longer move them.
+# The assumed setting `peer` means that the plan was made from the file of another node. Settings such as
+# `priority 91 to 149 (preempt, nopreempt)` then say with which priorities and modes the plan is right.
 # Prints `unreadable` if the file cannot be compared. The arguments of commands are not printed, as they may be secret.
 node_list_setting_differences() { # UNIT ASSUMED-SETTINGS
   local found
@@ -14,9 +14,8 @@ node_list_setting_differences() { # UNIT ASSUMED-SETTINGS
       split(text[count], word, " "); keyword[count] = block[count] ~ /^static_/ ? "" : word[1]
       has[side[count], block[count]]; value[side[count], block[count], word[1]] = word[2]
       if (word[1] ~ /^track_/) tracked[word[3]]
-      if (NF == 1 && word[1] ~ /^track_/) entry[count] = word[3]
-      if (NF == 1 && block[count] ~ /script|track/)
-        defined[substr(block[count], index(block[count], " ") + 1)] = block[count]
+      if (NF == 1 && text[count] ~ /^priority [^(]* [(].*[)]$/ && peer) ranges[block[count]] = ranges[block[count]] " or " text[count]
+      if (text[count] ~ /^state MASTER/) states[side[count], block[count], word[3] == "keeps"]
       if (NF == 1) owner[text[count]] = block[count]
       if (NF == 1 && index($0, "********")) secret[block[count], word[1]] = 1
     }
@@ -30,34 +29,21 @@ node_list_setting_differences() { # UNIT ASSUMED-SETTINGS
         alias[block[at]] = owner[text[at]]
       }
     }
-    function priority(of, name) { return (of, name, "priority") in value ? value[of, name, "priority"] + 0 : 100 }
-    function stays(of, name) { return (of, name, "nopreempt") in value && value[of, name, "state"] != "MASTER" }
-    # The weight of an entry overrides that of its definition. A tracked file has the weight 1 by default.
-    function has_weight(name, at, weight) {
-      for (at in entry) {
-        if (block[at] != name && block[at] != owner["group > " substr(name, 15)]) continue
-        weight = keyword[at] == "track_file"
-        if (("plan", defined[entry[at]], "weight") in value) weight = value["plan", defined[entry[at]], "weight"]
-        if (match(text[at], / weight /)) weight = substr(text[at], RSTART + RLENGTH)
-        if (weight + 0) return 1
-      }
-    }
-    # The plan gives a peer a lower priority if the translated file has state MASTER, and the same priority otherwise.
-    function compare_priorities(name, local, given, own, lower) {
-      given = priority("plan", name); own = priority("node", local)
-      lower = value["plan", name, "state"] == "MASTER" || given == 255
-      if (own > given ? lower || !stays("node", local) : own < given && !lower && !stays("plan", name))
-        print "this node has: " local " > priority " own ", but the plan assumes " (lower ? "less than " : "") given
-      if (stays("plan", name) && !stays("node", local) && has_weight(name))
-        print "the plan assumes: " name " > nopreempt. Without it, a weight moves the VIPs here,",
-          "which the cluster would not do (KP304)."
+    # A MASTER has priority 255 by default. It usually ignores nopreempt and preempt_delay.
+    function compare_priorities(name, local, master, own, mode, list, at) {
+      master = ("node", local, 0) in states
+      own = ("node", local, "priority") in value ? value["node", local, "priority"] + 0 : master ? 255 : 100
+      mode = ("node", local, "nopreempt") in value && own < 255 ? "nopreempt" : value["node", local, "preempt_delay"] + 0 ? "preempt_delay" : "preempt"
+      if (master && !(("plan", name, 1) in states)) mode = "preempt"
+      for (at = split(ranges[name], list, " or "); at > 1; at--)
+        if (split(list[at], word, " ") && list[at] ~ "[( ]" mode "[,)]" && own >= word[2] + 0 && own <= word[4] + 0) return
+      print "this node has: " local " > priority " own " (" mode "), but the plan assumes " substr(ranges[name], 5)
     }
     END {
       match_names("virtual_router_id"); match_names("group")
       for (at = 1; at <= count; at++) {
         name = side[at] == "node" && block[at] in alias ? alias[block[at]] : block[at]
-        if (peer && side[at] == "node" && ("plan", name, "virtual_router_id") in value && !compared[name]++)
-          compare_priorities(name, block[at])
+        if (side[at] == "node" && name in ranges && !compared[name]++) compare_priorities(name, block[at])
         if (keyword[at] ~ /^(state|virtual_router_id)$/) continue
         if (peer && keyword[at] ~ /^(priority|nopreempt|preempt_delay)$/) continue
         if (split(name, word, " ") == 2 && word[1] ~ /script|track/ && !(word[2] in tracked)) continue

@@ -1,9 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { renderAssumedSettingsFunction } from '../../../src/emit/scripts/assumed-settings.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { getScriptPart } from '../../../templates/scripts/index.ts';
 import { runsEverything } from '../../all-inputs.ts';
@@ -11,32 +9,15 @@ import { selectInputsCoveringAllFeatures } from '../../cover.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
 import { translatedCases } from '../../fixtures.ts';
 import { planNodes, translateSingleFile } from '../../memory-tree.ts';
+import { describePlacement, listNamesOfWeightedChecks } from '../../placement.ts';
 import { type InstanceOptions, renderVrrpInstance, renderVrrpPair } from '../../vrrp-instance.ts';
+import { listSettingDifferences } from './setting-differences.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'kp2pcm-settings-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Runs the comparison of migrate.sh for one node, whose keepalived.conf is the given file. */
-function compareFileWithPlan(plan: Plan, node: string, file: string): string[] {
-  const script = `set -euo pipefail
-    ${plan.nodes.map(({ name, variable }) => (variable ? `${variable}=${name}` : '')).join('\n')}
-    systemctl() { :; }
-    uname() { echo ${node}.example.com; }
-    ${getScriptPart('keepalived-options')}
-    node_list_keepalived_arguments() { :; }
-    ${getScriptPart('keepalived-settings').replace('{file:-/etc/keepalived/keepalived.conf}', '{FILE}')}
-    ${getScriptPart('setting-differences')}
-    ${renderAssumedSettingsFunction(plan)}
-    node_list_setting_differences keepalived "$(print_assumed_settings ${node})"`;
-  const env = { ...process.env, FILE: file, LC_ALL: 'C' };
-  const { stdout, stderr, status } = spawnSync('bash', ['--norc', '-s'], {
-    input: script,
-    env,
-    encoding: 'utf8',
-  });
-  expect([status, stderr]).toEqual([0, '']);
-  return stdout.replaceAll(`${folder}/`, '').split('\n').filter(Boolean);
-}
+const compareFileWithPlan = (plan: Plan, node: string, file: string): string[] =>
+  listSettingDifferences(plan, node, file).map((line) => line.replaceAll(`${folder}/`, ''));
 
 function compareTextWithPlan(plan: Plan, node: string, text: string, others: Record<string, string> = {}) {
   for (const [name, content] of Object.entries({ 'keepalived.conf': text, ...others })) {
@@ -93,7 +74,9 @@ describe('preflight, for a plan made from one keepalived.conf,', () => {
     const given = { priority: 150, before, lines: [tracked, 'nopreempt'] };
     expect(compareWithPeer(given, { ...given, priority: 100 })).toEqual([]);
     expect(compareWithPeer(given, { before, lines: tracked })).toEqual(
-      isReported ? [expect.stringMatching(/^the plan assumes: vrrp_instance VI_1 > nopreempt\./)] : [],
+      isReported
+        ? [expect.stringMatching(/priority 100 \(preempt\), but the plan assumes .* \(nopreempt\)/)]
+        : [],
     );
   });
 
@@ -143,12 +126,79 @@ describe('preflight, for a plan made from one keepalived.conf,', () => {
     expect(compareWithPeer(master, peer).join('\n')).toContain(text);
   });
 
+  const backup = { priority: 100, lines: ['state BACKUP'] };
   it.each([
-    ['is higher than that of a BACKUP', { priority: 100 }, { ...master }, '150, but the plan assumes 100'],
-    ['is lower than that of a BACKUP', { priority: 150 }, { priority: 100 }, '100, but the plan assumes 150'],
-    ['is higher than that of a MASTER', master, { priority: 200 }, '200, but the plan assumes less than 150'],
-  ])('reports a peer whose priority %s, because the failback would differ', (_, given, peer, text) => {
-    expect(compareWithPeer(given, peer)).toEqual([`this node has: vrrp_instance VI_1 > priority ${text}`]);
+    ['is higher than without a state', { priority: 100 }, master, /150 \(preempt\), .* 100 to 100 /],
+    ['is lower than a BACKUP', backup, { priority: 90 }, /90 \(preempt\), .* 101 to 255 /],
+    ['is higher than a MASTER', master, { priority: 200 }, /200 \(preempt\), .* 1 to 149 /],
+    ['is equal to a MASTER', master, { priority: 150 }, /150 \(preempt\), .* 1 to 149 /],
+    ['is a MASTER without a priority', master, { lines: 'state MASTER' }, /255 \(preempt\)/],
+    ['delays the failback', backup, { priority: 150, lines: 'preempt_delay 9' }, /150 \(preempt_delay\)/],
+    [
+      'has nopreempt as a MASTER in strict mode',
+      { ...backup, lines: 'state BACKUP\nstrict_mode' },
+      { ...master, lines: 'state MASTER\nstrict_mode\nnopreempt' },
+      /150 \(nopreempt\)/,
+    ],
+  ])('reports a peer that %s, because the failback would differ', (_, given, peer, text) => {
+    expect(compareWithPeer(given, peer)).toEqual([expect.stringMatching(text)]);
+  });
+
+  it('accepts a MASTER that ignores its nopreempt and preempt_delay, and does not delay its failback', () => {
+    const given = { ...backup, lines: 'state BACKUP\npreempt_delay 9' };
+    const peer = { ...master, lines: 'state MASTER\nnopreempt\npreempt_delay 9' };
+    expect(compareWithPeer(given, peer)).toEqual([]);
+    const listResources = (plan?: Plan) => plan?.resources.map(({ id }) => id);
+    expect(listResources(translateSingleFile(renderVrrpInstance(given)).plan)).toEqual(
+      listResources(planNodes({ node1: renderVrrpInstance(given), node2: renderVrrpInstance(peer) }).plan),
+    );
+  });
+
+  const scripts = 'vrrp_script a {\nscript /bin/a\n}\nvrrp_script b {\nscript /bin/b\n}\n';
+  it.each([
+    [['a weight -50'], 149, true],
+    [['a weight -50'], 150, false],
+    [['a weight 2'], 101, true],
+    [['a weight 2'], 180, false],
+    [['a weight -50', 'b weight 20'], 119, true],
+    [['a weight -60', 'b weight -55'], 110, false],
+    [['a weight -200'], 255, false],
+  ])(
+    'with %j and the priorities 100 and %d, accepts either file only if it is right',
+    (entries, high, isRight) => {
+      const lines = ['track_script {', ...entries, '}'];
+      const files = [
+        renderVrrpInstance({ before: scripts, priority: high, lines: [...lines, 'state MASTER'] }),
+        renderVrrpInstance({ before: scripts, priority: 100, lines: [...lines, 'state BACKUP'] }),
+      ];
+      for (const [node1 = '', node2 = ''] of [files, files.toReversed()]) {
+        const truth = planNodes({ node1, node2 });
+        const [alone, both] = [translateSingleFile(node1), truth].map((one) =>
+          describePlacement(one, ['node1', 'node2'], listNamesOfWeightedChecks(truth)),
+        );
+        // The file of an address owner is right, because its weights have no effect.
+        const expected = isRight || node1.includes('priority 255');
+        expect([alone === both, compareWithPeer(node1, node2).length === 0]).toEqual([expected, expected]);
+      }
+    },
+  );
+
+  it('compares each instance of a sync group, and the weights of the group', () => {
+    const render = (state: string, priorities: readonly number[], line = 'track_script {\na weight -20\n}') =>
+      `${scripts}vrrp_sync_group G {\ngroup {\nVI_1\nVI_2\n}\n${line}\n}\n${priorities
+        .map((priority, at) => renderVrrpInstance({ id: at + 1, priority, lines: `state ${state}` }))
+        .join('')}`;
+    const given = render('BACKUP', [100, 100]);
+    expect(compareWithPeer(given, render('MASTER', [110, 110]))).toEqual([]);
+    expect(compareWithPeer(given, render('MASTER', [110, 90]))).toEqual([expect.stringContaining('VI_2')]);
+    expect(compareWithPeer(given, render('MASTER', [150, 150]))).toHaveLength(2);
+    expect(compareWithPeer(render('MASTER', [255, 255]), given).join()).toContain('disables the weights');
+    expect(
+      compareWithPeer(
+        render('BACKUP', [100, 100], ''),
+        render('MASTER', [110, 110], 'sync_group_tracking_weight'),
+      ),
+    ).toEqual([expect.stringContaining('sync_group_tracking_weight')]);
   });
 
   it.each([

@@ -210,6 +210,74 @@ describe('migrate.sh, for a plan with assumed node names,', () => {
     expect(existsSync(join(world.folder, 'work'))).toBe(false);
   });
 
+  /** Translates the given file, and runs the preflight on lb1. */
+  function runPreflight(
+    given: string,
+    files: Readonly<Record<string, string>>,
+    ...options: readonly string[]
+  ) {
+    const world = simulateNodesFromOneConfig(given);
+    const vips = ['lb1 192.0.2.50', 'lb1 192.0.2.51', 'lb2 192.0.2.52'].filter((line) =>
+      given.includes(line.slice(4)),
+    );
+    world.writeFile(
+      'addresses',
+      world.readFile('addresses') + vips.map((vip) => `${vip} eth0 24\n`).join(''),
+    );
+    for (const [node, text] of Object.entries(files)) world.writeFile(`etc/${node}/keepalived.conf`, text);
+    return runScriptOnNode(world, 'lb1', 'migrate.sh', ['--step', 'preflight', '--peer', 'lb2', ...options]);
+  }
+
+  const buildActiveActive = (...states: readonly string[]): string =>
+    states
+      .map((state, at) =>
+        renderVrrpInstance({
+          id: 51 + at,
+          priority: state === 'MASTER' ? 150 : 100,
+          lines: `state ${state}`,
+        }),
+      )
+      .join('');
+  const pair = { lb1: buildActiveActive('MASTER', 'BACKUP'), lb2: buildActiveActive('BACKUP', 'MASTER') };
+
+  it.each([
+    ['lb1', [150, 149, 100, 101]],
+    ['lb2', [100, 101, 150, 149]],
+  ] as const)('passes preflight with the file of %s of an active/active pair', (node, scores) => {
+    const { status, output } = runPreflight(pair[node], pair);
+    expect(status, output).toBe(0);
+    expect(output).toContain(`${node} is NODE1 of the plan`);
+    const { plan } = translateSingleFile(pair[node]);
+    expect(plan?.instances.flatMap(({ nodes }) => nodes.map(({ score }) => score))).toEqual(scores);
+  });
+
+  it.each([
+    [
+      'has the priority of the BACKUP',
+      { lb2: buildActiveActive('BACKUP', 'BACKUP') },
+      /VI_52 > priority 100 /,
+    ],
+    ['has no readable file', {}, /The file is missing/],
+  ])('stops in preflight if the peer %s, unless the differences are accepted', (_, peer, text) => {
+    const files = { lb1: pair.lb1, ...peer };
+    const { status, output } = runPreflight(pair.lb1, files);
+    expect(status, output).toBe(1);
+    expect(output).toMatch(text);
+    expect(output).toContain('kp2pcm lb1=lb1.conf lb2=lb2.conf > migrate.sh');
+    expect(runPreflight(pair.lb1, files, '--accept-differences').status).toBe(0);
+  });
+
+  it.each([
+    [100, 0],
+    [90, 1],
+  ])('needs two peers to have the same priority: 100 and %d', (priority, expectedStatus) => {
+    const lb1 = buildKeepalivedConf(150, ['state MASTER', 'unicast_peer {', '192.0.2.2', '192.0.2.3', '}']);
+    const files = { lb1, lb2: buildKeepalivedConf(100), lb3: buildKeepalivedConf(priority) };
+    const { status, output } = runPreflight(lb1, files, '--peer', 'lb3');
+    expect(status, output).toBe(expectedStatus);
+    expect(output.includes('the same priorities as on lb2')).toBe(expectedStatus === 1);
+  });
+
   it('asks for the names of the peers on a terminal', () => {
     const world = simulateNodesFromOneConfig(buildKeepalivedConf(100));
     const program = `import os, pty, sys

@@ -56,11 +56,20 @@ describe.skipIf(!canRunClusterTests())('kp2pcm keepalived.conf > migrate.sh', ()
     await cluster.writeFile('lb2', '/root/one/migrate.sh', script);
   }
 
-  it('refuses to migrate with the file of the BACKUP, because the plan would lose the failback', async () => {
-    await translateFileOf('lb2');
+  it('refuses a plan whose peer has another priority than the file implies', async () => {
+    workplace.write({
+      'keepalived.conf': renderKeepalivedConf(setupOfNode, 'lb2').replace('BACKUP', 'MASTER'),
+    });
+    await cluster.writeFile(
+      'lb2',
+      '/root/one/migrate.sh',
+      (await workplace.kp2pcm(['keepalived.conf'])).stdout,
+    );
     const { status, stdout } = await cluster.tryRun('lb2', 'bash /root/one/migrate.sh --yes --peer lb1 2>&1');
     expect(status, stdout).toBe(1);
-    expect(stdout).toMatch(/lb1: keepalived.conf differs.*\n.* priority 150, but the plan assumes 100\n/);
+    expect(stdout).toMatch(
+      /lb1: keepalived.conf differs.*\n.* priority 150 \(preempt\), but the plan assumes priority 1 to 99 /,
+    );
     expect(stdout).toContain('Nothing has been changed.');
   });
 
