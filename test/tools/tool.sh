@@ -31,6 +31,7 @@ case $name in
     ;;
   in-root) test/tools/in-root.sh "$@" ;;
   mistakes) run test/tools/mistakes.ts "$@" ;;
+  one-file) run test/tools/one-file.ts "$@" ;;
   prove:data) run test/nodes/data/main.ts "$@" ;;
   prove:machines) node build/build.mjs && run test/nodes/machines/main.ts "$@" ;;
   prove:nfs) run test/nodes/nfs/main.ts "$@" ;;
