@@ -129,9 +129,9 @@ export function renderSarif(
     if (!finding) return { id };
     return {
       id,
-      shortDescription: { text: finding.title },
-      fullDescription: { text: finding.explanation },
-      help: { text: finding.explanation },
+      shortDescription: toSarifMessage(finding.title),
+      fullDescription: toSarifMessage(finding.explanation),
+      help: toSarifMessage(finding.explanation),
       defaultConfiguration: { level: finding.severity },
     };
   });
@@ -146,6 +146,9 @@ export function renderSarif(
     runs: [{ tool: { driver: { name: 'kp2pcm', version, rules } }, columnKind: 'utf16CodeUnits', results }],
   });
 }
+
+/** A single brace would begin or end a placeholder (SARIF 2.1.0, section 3.11.5). */
+const toSarifMessage = (text: string): { text: string } => ({ text: text.replace(/[{}]/g, '$&$&') });
 
 function toSarifResult(
   { at, severity, summary, detail, help, notes, suggestion }: Diagnostic,
@@ -165,17 +168,17 @@ function toSarifResult(
   const place = at ?? (mainFile && { file: mainFile, line: 1, column: 1, endLine: 1, endColumn: 1 });
   const text = [summary, detail, help && `help: ${help}`].filter((part) => part !== undefined).join('\n');
   const related = notes.flatMap((note, id) =>
-    note.at ? { id, message: { text: note.text }, ...locationOf(note.at) } : [],
+    note.at ? { id, message: toSarifMessage(note.text), ...locationOf(note.at) } : [],
   );
   return {
     level: severity,
-    message: { text },
+    message: toSarifMessage(text),
     locations: place ? [locationOf(place)] : [],
     // Without related locations, the field is set to undefined, so that JSON.stringify omits it.
     relatedLocations: related.length > 0 ? related : undefined,
     fixes: suggestion && [
       {
-        description: { text: `write ${suggestion.text}` },
+        description: toSarifMessage(`write ${suggestion.text}`),
         artifactChanges: [
           {
             artifactLocation: artifactLocation(suggestion.at),

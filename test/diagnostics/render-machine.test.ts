@@ -93,3 +93,26 @@ test('SARIF has a location for each result and help for each rule, as GitHub req
   expect(physicalLocation.region.startLine).toBe(1);
   expect(runs[0].tool.driver.rules[0].help.text).toMatch(/configuration/);
 });
+
+test('SARIF doubles the braces in each message, but not in the text that a fix inserts', () => {
+  const [text, doubled] = ['group { {0} }', 'group {{ {{0}} }}'];
+  const at = { file: 'lb1.conf', line: 1, column: 1, endLine: 1, endColumn: 2 };
+  const diagnostic = { ...plain, summary: text, help: text, notes: [{ text, at }], suggestion: { text, at } };
+  const findings = catalogue.map((finding) => ({ ...finding, title: text, explanation: text }));
+  const [run] = JSON.parse(renderSarif([diagnostic], { version: '1', findings })).runs;
+  const message = { text: doubled };
+  expect(run.tool.driver.rules).toMatchObject([
+    { shortDescription: message, fullDescription: message, help: message },
+  ]);
+  const lines = run.results[0].message.text.split('\n');
+  expect([lines[0], lines.at(-1)]).toEqual([doubled, `help: ${doubled}`]);
+  expect(run.results[0]).toMatchObject({
+    relatedLocations: [{ message }],
+    fixes: [
+      {
+        description: { text: `write ${doubled}` },
+        artifactChanges: [{ replacements: [{ insertedContent: { text } }] }],
+      },
+    ],
+  });
+});
