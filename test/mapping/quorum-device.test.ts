@@ -74,14 +74,22 @@ describe('a plan with a quorum device', () => {
     );
   });
 
-  test('lets the node with the most VIPs win a tie if both nodes are active', () => {
-    const two = ['192.0.2.20', '192.0.2.21'];
+  test('lets the node with the most groups win a tie if both nodes are active', () => {
     const texts = {
-      lb1: instance(10, 150) + instance(20, 100, two),
-      lb2: instance(10, 100) + instance(20, 150, two),
+      lb1: instance(10, 150) + instance(20, 100) + instance(30, 100),
+      lb2: instance(10, 100) + instance(20, 150) + instance(30, 150),
     };
     expect(planDevice(texts)?.tieBreaker).toBe('lb2');
     expect(planDevice({ lb1: texts.lb2, lb2: texts.lb1 })?.tieBreaker).toBe('lb1');
+  });
+
+  test('keeps its tie breaker when an instance gets further VIPs', () => {
+    const withVips = (...vips: string[]) => ({
+      lb1: instance(10, 150) + instance(20, 100, vips),
+      lb2: instance(10, 100) + instance(20, 150, vips),
+    });
+    const texts = withVips('192.0.2.20', '192.0.2.21');
+    expect(planDevice(texts)).toEqual(planDevice(withVips('192.0.2.20')));
     expect(planDevice(texts)?.heuristics).toEqual({
       holds_vip: expect.stringContaining('192.0.2.10 192.0.2.20 |'),
     });
@@ -99,6 +107,19 @@ describe('a plan with a quorum device', () => {
       expect(plan?.commands.flatMap(({ argv }) => argv)).toContain(`tie_breaker=${value}`);
     },
   );
+
+  test('keeps the tie breaker of the earlier plan, unless that node would be the wrong one', () => {
+    const { plan: earlierPlan } = planNodes(pair, { quorumDevice: 'witness' });
+    const update = (lb1: string, lb2: string) =>
+      translate({ quorumDevice: 'witness', earlierPlan }, { lb1, lb2 }).plan?.cluster.quorumDevice
+        ?.tieBreaker;
+    const shared = [instance(10, 150) + instance(20, 100), instance(10, 100) + instance(20, 150)] as const;
+    expect(planDevice({ lb1: shared[0], lb2: shared[1] })?.tieBreaker).toBe('lb1');
+    expect(earlierPlan.cluster.quorumDevice?.tieBreaker).toBe('lb2');
+    expect(update(...shared)).toBe('lb2');
+    expect(update(shared[0] + instance(30, 150), shared[1] + instance(30, 100))).toBe('lb2');
+    expect(update(instance(10, 100), instance(10, 150))).toBe('lb1');
+  });
 
   test('lets the standby node win if no node has a working VIP', () => {
     expect(planDevice({ lb1: instance(10, 100), lb2: instance(10, 150) })?.tieBreaker).toBe('lb1');

@@ -27,8 +27,8 @@ function explainWhichSideWins(
     );
   const tie =
     countPreferredNodes(instances) > 1
-      ? `If both sides hold VIPs, the side of ${tieBreaker} wins, because no other node ` +
-        'is preferred for more VIPs. Its own VIPs stay up. The other side stops its VIPs, ' +
+      ? `If both sides hold VIPs, the side of ${tieBreaker} wins. ` +
+        'Its own VIPs stay up. The other side stops its VIPs, ' +
         'and they start on the winning side, as after the failure of a node.'
       : `Its VIPs stay up. If no side has a working VIP, the side of ${tieBreaker} wins.`;
   const untested = instances.filter((instance) => !isTestedBy(commands, instance)).map(({ group }) => group);

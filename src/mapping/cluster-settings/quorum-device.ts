@@ -5,7 +5,7 @@ import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-addres
 import { thirdMachine } from '../../plan/advice.ts';
 import { describeOriginOfClusterElement, listSourcePositions } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
-import { computeNodeScores } from '../model/scores.ts';
+import { listNodesByPreference } from '../model/scores.ts';
 import { findQuorumDeviceHost, isFencingEnabled, type Rule, type RuleContext } from '../rule.ts';
 import { quorumDeviceFindings } from './quorum-device-findings.ts';
 import {
@@ -77,31 +77,29 @@ export const quorumDevice: Rule = {
 
 /**
  * Chooses the node that wins if the heuristics give the same result on both sides.
- * - If healthy nodes share the VIPs, both sides pass. The node with the most VIPs wins, so that the fewest VIPs move.
+ * - If healthy nodes share the VIPs, both sides pass. The node with the most groups wins, so that the fewest move.
  * - If one node is preferred for all VIPs, a tie means that no side has a working VIP. The preferred node has then lost
  * its link or failed a check, so the next node wins.
  * - Without heuristics, every vote is a tie. The preferred node wins, because it normally holds the VIPs.
+ *
+ * The number of VIPs does not count, and a cluster keeps its tie breaker while that node is a candidate. Otherwise an
+ * unrelated change would decide which node survives.
  */
-function chooseTieBreaker({ groups, cluster }: RuleContext, hasHeuristics: boolean): string {
-  const hasVips = groups.some(({ addresses }) => addresses.length > 0);
-  const rankings = groups.map((group) => ({
-    // If only the notify scripts move the service, each group counts as one VIP.
-    vips: hasVips ? group.addresses.length : 1,
-    nodes: computeNodeScores(group)
-      .sort((a, b) => b.score - a.score)
-      .map(({ node }) => node),
-  }));
-  const sortByVips = (rank: number) =>
+function chooseTieBreaker({ groups, cluster, options }: RuleContext, hasHeuristics: boolean): string {
+  const withVips = groups.filter(({ addresses }) => addresses.length > 0);
+  // Groups without VIPs count only if the notify scripts alone move the service.
+  const rankings = (withVips.length > 0 ? withVips : groups).map(listNodesByPreference);
+  const listCandidates = (rank: number): string[] =>
     cluster.nodes
-      .map(({ name: node }) => ({
-        node,
-        vips: rankings.reduce((sum, { nodes, vips }) => sum + (nodes[rank] === node ? vips : 0), 0),
-      }))
-      .sort((a, b) => b.vips - a.vips);
-  const [busiest, second] = sortByVips(0);
-  const standby =
-    hasHeuristics && second?.vips === 0 ? sortByVips(1).find(({ vips }) => vips > 0) : undefined;
-  return (standby ?? busiest)?.node ?? '';
+      .map(({ name: node }) => ({ node, count: rankings.filter((nodes) => nodes[rank] === node).length }))
+      .filter(({ count }) => count > 0)
+      .sort((a, b) => b.count - a.count)
+      .map(({ node }) => node);
+  const preferred = listCandidates(0);
+  const standbys = hasHeuristics && preferred.length === 1 ? listCandidates(1) : [];
+  const candidates = standbys.length > 0 ? standbys : preferred;
+  const earlier = options.earlierPlan?.cluster.quorumDevice?.tieBreaker;
+  return candidates.find((node) => node === earlier) ?? candidates[0] ?? cluster.nodes[0]?.name ?? '';
 }
 
 /** Corosync refuses a line of corosync.conf with more than 511 characters. The rest of the line needs about 130. */

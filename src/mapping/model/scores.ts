@@ -210,3 +210,10 @@ export function guessLeadOfPeers(group: MovingGroup): PeerLead {
   // An update does not compare the files on the nodes, so a guess must not move the VIPs of a running cluster.
   return lead > 0 && group.hadEqualPeer ? 0 : lead;
 }
+
+/** Returns the names of the nodes that can run a group, with the highest score first. */
+export function listNodesByPreference(group: MovingGroup): string[] {
+  return computeNodeScores(group)
+    .sort((a, b) => b.score - a.score)
+    .map(({ node }) => node);
+}
