@@ -7,6 +7,8 @@ import type { Constraint, Plan, Resource } from '../plan/plan.ts';
 import { primaryMoveRule } from '../plan/replication.ts';
 import { listSbdOptions } from '../plan/watchdog.ts';
 import { escapeToSingleLine, quoteText } from '../shell/quote-text.ts';
+import { needsNewMigration } from './protection-changes.ts';
+import { listCommandsThatUpdateCorosync } from './update-commands.ts';
 
 /** The categories in which two plans are compared, such as `node`, `resource` and `constraint`. */
 export type PlanArea = keyof ReturnType<typeof listComparableElementsOfPlan>;
@@ -228,27 +230,34 @@ const maxCommandDifferences = 2000;
 
 /**
  * Returns the shell commands that only one of two plans has, prefixed with `- ` or `+ `, and the purpose of each.
- * Passwords are masked.
+ * Passwords are masked. If migrate.sh can update the cluster, the commands of that update replace those that create it.
+ * @param before Undefined for a new cluster.
  */
 export function describeChangedCommands(
-  before: Plan,
+  before: Plan | undefined,
   after: Plan,
 ): { commands: string[]; commandReasons: string[] } {
+  const update =
+    before && !needsNewMigration(before, after) ? listCommandsThatUpdateCorosync(before, after) : undefined;
   const listCommands = (plan: Plan) =>
-    listStoredCommandsAsInScript(plan).map((argv, index) => ({
-      argv,
-      key: JSON.stringify(argv),
-      why: plan.commands[index]?.why ?? '',
-    }));
-  const [oldCommands, newCommands] = [listCommands(before), listCommands(after)];
-  const parts = diffArrays(oldCommands, newCommands, {
+    listStoredCommandsAsInScript(plan).flatMap((argv, index) => {
+      const { step, why = '' } = plan.commands[index] ?? {};
+      return update && step === 'cluster' ? [] : { argv, key: JSON.stringify(argv), why };
+    });
+  const [oldCommands, newCommands] = [before ? listCommands(before) : [], listCommands(after)];
+  const differences = diffArrays(oldCommands, newCommands, {
     comparator: (one, other) => one.key === other.key,
     maxEditLength: maxCommandDifferences,
   }) ?? [
     { value: oldCommands, removed: true, added: false },
     { value: newCommands, removed: false, added: true },
   ];
-  const [maskOld, maskNew] = [createPcsArgumentMasker(before), createPcsArgumentMasker(after)];
+  const parts = [
+    { value: update?.first ?? [], removed: false, added: true },
+    ...differences,
+    { value: update?.last ?? [], removed: false, added: true },
+  ];
+  const [maskOld, maskNew] = [createPcsArgumentMasker(before ?? after), createPcsArgumentMasker(after)];
   const changed = parts.flatMap(({ value, removed, added }) =>
     (removed || added ? value : []).map(({ argv, why }) => ({
       line: `${removed ? '-' : '+'} ${argv

@@ -120,7 +120,7 @@ function describeNewCluster(side: Compared): Comparison {
     ...describeAddedOrRemovedDirectory(side, [first, ...summarizeVips(plan)]),
     ...assessPlan(plan),
     verdictChanges: describeAcceptedWarnings(plan),
-    ...describeChangedCommands({ ...plan, commands: [] }, plan),
+    ...describeChangedCommands(undefined, plan),
   };
 }
 

@@ -13,7 +13,7 @@ export function describeChangedProtection(before: Plan, after: Plan): string[] {
 }
 
 /** True if the change affects sbd, which starts only together with Corosync and resets a node that loses quorum. */
-function needsNewMigration(before: Plan, after: Plan): boolean {
+export function needsNewMigration(before: Plan, after: Plan): boolean {
   const listWhatSbdDependsOn = ({ cluster: { watchdog, tokenMs, quorumDevice }, nodes }: Plan) =>
     watchdog && JSON.stringify([watchdog, tokenMs, quorumDevice?.host, nodes.map(({ name }) => name).sort()]);
   return listWhatSbdDependsOn(before) !== listWhatSbdDependsOn(after);

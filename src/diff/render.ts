@@ -51,7 +51,7 @@ export interface Comparison {
   readonly notices?: readonly string[];
   /** Sentences that describe what changes for the cluster. */
   readonly summary: readonly string[];
-  /** The commands that only the old plan has (prefix `- `) or that only the new plan has (prefix `+ `). */
+  /** The commands that only the old plan has (prefix `- `) or that the change adds or runs (prefix `+ `). */
   readonly commands: readonly string[];
   /** The purpose of each of `commands`, in the same order. */
   readonly commandReasons?: readonly string[];

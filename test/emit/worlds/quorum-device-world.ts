@@ -1,6 +1,7 @@
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { Plan } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpInstance } from '../../vrrp-instance.ts';
@@ -45,14 +46,19 @@ esac
 /** Returns a running pair that migrate.sh has created, with the scripts of a plan that has these options. */
 export function createPair(options: TranslateOptions = { quorumDevice: 'witness' }): StubCorosyncCluster {
   const texts = { lb1: renderVrrpInstance({ priority: 150 }), lb2: renderVrrpInstance({ priority: 100 }) };
-  const world = new StubCorosyncCluster(planNodes(texts, { agents: 'standard', ...options }).plan);
+  return createWorldOfPlan(planNodes(texts, { agents: 'standard', ...options }).plan);
+}
+
+/** Returns a running cluster that migrate.sh has created, with the scripts of this plan. */
+export function createWorldOfPlan(plan: Plan): StubCorosyncCluster {
+  const world = new StubCorosyncCluster(plan);
   onTestFinished(() => world.remove());
   for (const name of ['corosync-qdevice', 'corosync-qdevice-tool', 'corosync-qnetd', 'corosync-qnetd-tool'])
     symlinkSync('../program', join(world.folder, 'bin', name));
   world.writeCorosyncFiles({ name: 'lb1-lb2' });
   world.writeFile('hosts', `${world.readFile('hosts')}192.0.2.9 witness\n`);
   world.writeFile('work/made-cluster', '');
-  for (const node of Object.keys(texts))
+  for (const { name: node } of plan.nodes)
     world.writeFile(
       `files/${node}/etc/systemd/system/corosync.service.d/kp2pcm.conf`,
       '[Unit]\nWants=kp2pcm-own-address.service\n',
