@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { summarizeGainAndCost } from '../../../src/emit/report/gain-and-cost/assessment.ts';
+import {
+  buildGainAndCostSection,
+  summarizeGainAndCost,
+} from '../../../src/emit/report/gain-and-cost/assessment.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
 import { useTemporaryDirectory } from '../../cli/cli-run.ts';
@@ -37,6 +40,21 @@ describe('the section "Verdict"', () => {
     const plan = planPair(haproxyCheck, options);
     expect(summarizeGainAndCost(plan).gains).toEqual(gains);
     expect(readOpening(plan).includes('gains almost nothing')).toBe(gains.length === 0);
+  });
+
+  it.each<[string, InstanceOptions, TranslateOptions, number]>([
+    ['a failback', {}, { quorumDevice: 'qnetd' }, 1],
+    ['no failback', { lines: 'nopreempt' }, { quorumDevice: 'qnetd' }, 0],
+    ['a further link', { lines: ['nopreempt', 'track_interface {\neth1\n}'] }, {}, 1],
+    ['an IPv6 VIP', { addresses: ['2001:db8::1/64'] }, {}, 2],
+    ['the fast profile', { lines: 'track_interface {\neth1\n}' }, { agents: 'fast' }, 0],
+  ])('with %s, names --agents fast at exactly the costs that it removes', (_, instance, options, count) => {
+    const plan = planPair(instance, options);
+    const listCosts = (one: Plan) => summarizeGainAndCost(one).costs.map((label) => label.split(' +')[0]);
+    const { losses } = buildGainAndCostSection(plan);
+    const remaining = listCosts(plan).filter((_cost, index) => !losses[index]?.includes('--agents fast'));
+    expect(readOpening(plan).split('`--agents fast` avoids')).toHaveLength(count + 1);
+    expect(listCosts(planPair(instance, { ...options, agents: 'fast' }))).toEqual(remaining);
   });
 
   it('lists the failback as a cost, except with nopreempt or in the fast profile', () => {

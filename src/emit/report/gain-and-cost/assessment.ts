@@ -2,7 +2,7 @@ import { getResourceLookupTables } from '../../../plan/contents.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { escapeToSingleLine } from '../../../shell/quote-text.ts';
 import { introduceAdvice, readAdvice } from './advice-text.ts';
-import { listCostsOfOperation, listLossesOfAvailability } from './costs.ts';
+import { describeLossesWithRemedy, listCostsOfOperation, listLossesOfAvailability } from './costs.ts';
 import { listNewAbilities, listSmallGains } from './gains.ts';
 import { listBestOptions } from './options.ts';
 import type { Point } from './point.ts';
@@ -96,7 +96,7 @@ export function buildGainAndCostSection(plan: Plan) {
     /** True if the verdict says which nodes held the VIPs with Keepalived when they lost contact. */
     comparesPartition: !mustStay(plan) && abilities.some(({ kind }) => kind === 'quorum'),
     smallGains: listTexts(listSmallGains(plan)),
-    losses: listTexts(losses),
+    losses: describeLossesWithRemedy(plan),
     /** False if a single node starts as with Keepalived, or if the costs already say how many votes it needs. */
     explainsSingleStart:
       (plan.cluster.quorumPolicy !== 'ignore' || plan.cluster.fencing !== 'none') &&

@@ -1,4 +1,4 @@
-import { getResourceLookupTables, listOwnAgents } from '../../../plan/contents.ts';
+import { getResourceLookupTables, listOwnAgents, profileOf } from '../../../plan/contents.ts';
 import { estimateDatabaseEvents } from '../../../plan/database-events.ts';
 import type { EventDowntime } from '../../../plan/downtime-by-event.ts';
 import { listVipsDroppedOnNode } from '../../../plan/dropped-vips.ts';
@@ -23,16 +23,34 @@ export function listLossesOfAvailability(plan: Plan): Point[] {
     ...listSlowerEvents(plan),
     ...listCostsOfServices(plan),
     ...listPolledLinks(plan),
-    ...pointIf(
-      findWarnings(plan, 'KP394').length > 0,
-      'slow IPv6 moves',
-      'With an old resource-agents package, each IPv6 VIP adds seconds to every move (KP394).',
-    ),
+    ...listSlowIpv6Moves(plan),
     ...listNewOutages(plan),
     ...listCostsOfProtectingData(plan),
     ...listHangingDatabases(plan),
     ...listDroppedVips(plan),
   ];
+}
+
+/** Returns the sentences about the losses of availability, and names `--agents fast` after each one that it removes. */
+export function describeLossesWithRemedy(plan: Plan): string[] {
+  // The first word of a label names the event. The rest depends on the downtime.
+  const getEvent = ({ label }: Point): string => label.replace(/ .*/, '');
+  const remaining = new Set(listSlowerEvents({ ...plan, agents: 'fast' }).map(getEvent));
+  const removed = [
+    ...listSlowerEvents(plan).filter((loss) => !remaining.has(getEvent(loss))),
+    ...(profileOf(plan) === 'fast' ? [] : [...listPolledLinks(plan), ...listSlowIpv6Moves(plan)]),
+  ];
+  return listLossesOfAvailability(plan).map(({ text }) =>
+    removed.some((loss) => loss.text === text) ? `${text} \`--agents fast\` avoids this cost.` : text,
+  );
+}
+
+function listSlowIpv6Moves(plan: Plan): Point[] {
+  return pointIf(
+    findWarnings(plan, 'KP394').length > 0,
+    'slow IPv6 moves',
+    'With an old resource-agents package, each IPv6 VIP adds seconds to every move (KP394).',
+  );
 }
 
 function listCostsOfServices(plan: Plan): Point[] {
