@@ -309,6 +309,9 @@ export interface StorageCheck {
   /** The commands that list the addresses of the node, or search that list. */
   readonly addressSearches: readonly NamedCommand[];
   readonly usesNfsServer: boolean;
+  readonly namesGanesha: boolean;
+  /** True if the script names CephFS or Gluster, whose files all nodes reach at once. */
+  readonly namesClusterFilesystem: boolean;
 }
 
 /**

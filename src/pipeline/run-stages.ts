@@ -123,7 +123,7 @@ function translateConfigurations(
     const all = [
       ...omitElectionAdviceWithoutEffect([...diagnostics, ...planMessages], cluster.value, options.companion),
       ...warnOfWeakWeights(plan, cluster.value, elections, toPacemakerElection),
-      ...reportChecksThatFailOnStandby(elections, toPacemakerElection, plan),
+      ...reportChecksThatFailOnStandby(elections, toPacemakerElection, plan, cluster.value),
       ...warnOfObstacles(readings, sources, plan),
     ];
     const messages = maskCommandsInMessages(

@@ -138,7 +138,7 @@ describe('the draft from kp2pcm init', () => {
       'it does more than start the service',
       buildTwoInstanceInput(['notify_master "/bin/sh -c \'systemctl start squid; logger up\'"']),
     ],
-    ['several instances start and stop the service', buildTwoInstanceInput([start, stop], [start, stop])],
+    ['several instances start the service', buildTwoInstanceInput([start], [start])],
   ])('says that a notify script still runs if %s', (_, input) => {
     expect(generateYamlDraft(input)).toMatch(isStillRun);
   });

@@ -2,7 +2,6 @@ import type { FailoverCluster, FailoverGroup } from '../../cluster/failover-clus
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { findProductOfUnit } from '../../keepalived/services/server-units.ts';
 import { nfsServerUnits } from '../../keepalived/services/storage-commands.ts';
-import { type FoundStorage, findStorageManagedByScripts } from '../../mapping/model/found-storage.ts';
 import { type MovingGroup, mapInstancesToResourceGroups } from '../../mapping/model/moving-group.ts';
 import { hasReplicatedData, listDatabases } from '../../mapping/model/replicated-data.ts';
 import { listRunningServers } from '../../mapping/model/running-servers.ts';
@@ -22,6 +21,7 @@ import {
   proposeReplicatedResources,
   type ReplicationProposal,
 } from './database.ts';
+import { type GroupStorage, joinGroupsThatShareServices } from './joined-groups.ts';
 import { findServicesUsedByScripts, type ServiceUse } from './service-uses.ts';
 import { proposeDiskAndNfsServices, proposeGaneshaService, remarkOnFurtherCommands } from './storage.ts';
 
@@ -49,10 +49,7 @@ export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSetti
       ),
     ),
   );
-  const storage = groups.map((group) => ({
-    instance: group.source.name,
-    found: findStorageManagedByScripts(group, cluster),
-  }));
+  const joined = joinGroupsThatShareServices(usesByUnit, groups, cluster);
   const usedNames = new Set(cluster.groups.map(({ name }) => name.toLowerCase()));
   const sections = [
     formatExplanatoryYamlComment(
@@ -75,8 +72,8 @@ export function draftCompanion(cluster: FailoverCluster, settings?: ClusterSetti
     ],
     draftNodesSection(cluster),
     draftFencingSection(cluster, hasReplicatedData({ cluster, groups })),
-    draftChecksSection(groups, storage),
-    draftServicesSection(cluster, usesByUnit, storage, usedNames),
+    draftChecksSection(groups, joined.storage),
+    draftServicesSection(cluster, joined, usedNames),
     draftReplicationSection(proposals, usedNames),
     formatExplanatoryYamlComment(
       ...describeOtherDatabases(cluster),
@@ -154,7 +151,7 @@ function draftFencingSection({ nodes }: FailoverCluster, isReplicated: boolean):
 }
 
 function draftChecksSection(groups: readonly MovingGroup[], storage: readonly GroupStorage[]): string[] {
-  const [server, ...otherServers] = storage.filter(({ found }) => found.nfsLine);
+  const [server, ...otherServers] = storage.filter(hasKernelServer);
   const mounting = new Set(
     otherServers.length > 0 ? [] : server?.found.disks.flatMap(({ check }) => check ?? []),
   );
@@ -181,8 +178,7 @@ function draftChecksSection(groups: readonly MovingGroup[], storage: readonly Gr
 
 function draftServicesSection(
   cluster: FailoverCluster,
-  usesByUnit: ReadonlyMap<string, readonly ServiceUse[]>,
-  storage: readonly GroupStorage[],
+  { usesByUnit, storage, remarks: syncGroupRemarks }: ReturnType<typeof joinGroupsThatShareServices>,
   usedNames: Set<string>,
 ): string[] {
   const hasAddress = ({ instances }: FailoverGroup) =>
@@ -193,7 +189,7 @@ function draftServicesSection(
   // If exactly one VRRP instance uses NFS, suggest an NFS server that moves with its VIPs. If several do, suggest a
   // clone, which runs one shared NFS server on every node. A separate server per instance would fail when two instances
   // are active on the same node, because a node can run only one NFS server.
-  const [server, ...otherServers] = storage.filter(({ found }) => found.nfsLine);
+  const [server, ...otherServers] = storage.filter(hasKernelServer);
   const isMovingServer = server !== undefined && otherServers.length === 0;
   // As an ordinary unit, NFS-Ganesha would keep the list of its clients on the local disk.
   const [ganesha, ...otherGaneshas] = storage.filter(({ instance }) =>
@@ -233,6 +229,7 @@ function draftServicesSection(
         'Keepalived did. If you enable the lines, Pacemaker starts, monitors and stops the services. ' +
         'A notify script that only starts or stops such a service is then no longer run. ' +
         'The checks of a clone are kept. "needed-by" replaces one that restarts the service or stops Keepalived.',
+      ...syncGroupRemarks,
     ),
     ...commentOutYamlLines(['services:']),
     ...storageServices.flatMap(({ name, remarks, lines }) => [
@@ -249,10 +246,8 @@ function draftServicesSection(
   ];
 }
 
-interface GroupStorage {
-  readonly instance: string;
-  readonly found: FoundStorage;
-}
+const hasKernelServer = ({ found }: GroupStorage): boolean =>
+  found.nfsLine !== undefined && found.nfsKey === 'nfs';
 
 function draftReplicationSection(
   proposals: readonly ReplicationProposal[],
@@ -351,7 +346,10 @@ function draftSystemdServiceYaml(
     ),
     ...commentOutYamlLines([
       `  ${reserveUniqueServiceName(name.slice(0, 50), usedNames)}:`,
-      `    agent: ${quoteYaml(`systemd:${unit}`)}`,
+      // As an ordinary unit, NFS-Ganesha would have another server scope on each node.
+      unit === 'nfs-ganesha' && follows !== undefined
+        ? '    ganesha: {}'
+        : `    agent: ${quoteYaml(`systemd:${unit}`)}`,
       ...(follows === undefined
         ? ['    clone: true', ...(neededByLines.length > 0 ? ['    needed-by:', ...neededByLines] : [])]
         : [`    follows: ${quoteYaml(follows)}`]),

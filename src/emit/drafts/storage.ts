@@ -53,6 +53,7 @@ export function proposeDiskAndNfsServices(
       ? warnAboutExampleMountValues(serverDisk)
       : [
           'No script mounts a disk. If the data is on a shared disk, add the key filesystem. Without it, the cluster does not move the data, and a node can serve an old copy.',
+          'If the server is nfs-ganesha, replace the key nfs and its exports with "ganesha: {}".',
         ]),
     ...(exports.length > 0
       ? warnAboutExportsWithoutFsid(exports)

@@ -28,3 +28,16 @@ export function usesLocalNfsServer({ commands }: ScriptRun): boolean {
     );
   });
 }
+
+/** True if a script has a command that matches the pattern, apart from messages and commands for other hosts. */
+function hasLocalCommand({ commands }: ScriptRun, pattern: RegExp): boolean {
+  return commands.some(
+    ({ words, isRemote }) => !isRemote && !isMessageCommand(words) && pattern.test(words.join(' ')),
+  );
+}
+
+export const namesGanesha = (run: ScriptRun): boolean => hasLocalCommand(run, /ganesha/);
+
+/** Ceph alone is no sign, because its block devices are disks that only one node may mount. */
+export const namesClusterFilesystem = (run: ScriptRun): boolean =>
+  hasLocalCommand(run, /gluster|ceph-?(?:fs|fuse|mds)/);

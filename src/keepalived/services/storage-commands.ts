@@ -20,7 +20,7 @@ import {
   isDispensableCommand,
   listObstaclesInSyntax,
 } from './listed-commands.ts';
-import { usesLocalNfsServer } from './nfs-checks.ts';
+import { namesClusterFilesystem, namesGanesha, usesLocalNfsServer } from './nfs-checks.ts';
 import { parseRoleCommand } from './role-commands.ts';
 import { listNotifyCommandLines } from './script-calls.ts';
 import { findWhatScriptsRead, type ScriptReads } from './script-logs.ts';
@@ -95,6 +95,8 @@ function readStorageCheck(run: ScriptRun, exportsFile: ExportsFile): StorageChec
     ),
     addressSearches: run.commands.filter(searchesAddresses).map(nameCommand),
     usesNfsServer: usesLocalNfsServer(run),
+    namesGanesha: namesGanesha(run),
+    namesClusterFilesystem: namesClusterFilesystem(run),
   };
 }
 

@@ -36,21 +36,31 @@ export function findStorageManagedByScripts(group: MovingGroup, { configurations
   );
   const allCommands = [...commands, ...checkCommands];
   const mounts = allCommands.filter((command) => command.kind === 'mount');
-  const nfsLines = [
-    ...findHealthChecksOfNfsServer(group, configurations),
-    ...commands.flatMap(({ kind, from }) => (kind === 'nfs-server' || kind === 'export' ? [from] : [])),
-  ];
+  const disks = [
+    ...groupByKey(mounts.filter(isSingleNodeFilesystem), (mount) => mount.directory ?? mount.device).values(),
+  ].map((same) => same.find(({ isCertain, check }) => isCertain && !check) ?? same[0]);
+  const kernelLines = commands.flatMap(({ kind, from }) =>
+    kind === 'nfs-server' || kind === 'export' ? [from] : [],
+  );
+  const [nfsLine] = [...findHealthChecksOfNfsServer(group, configurations), ...kernelLines];
+  // A test of port 2049 does not show which server listens there.
+  const signs =
+    nfsLine && kernelLines.length === 0 ? findSignsOfOtherServer(group, configurations) : undefined;
+  const isGateway =
+    (signs?.isGanesha || signs?.hasClusterFilesystem) &&
+    disks.length === 0 &&
+    configurations.every(({ hasAllNotifyFiles }) => hasAllNotifyFiles || scripts.length === 0);
   return {
     scripts,
     /** The disks that the scripts mount, without duplicates and without network or cluster file systems. */
-    disks: [
-      ...groupByKey(
-        mounts.filter(isSingleNodeFilesystem),
-        (mount) => mount.directory ?? mount.device,
-      ).values(),
-    ].map((same) => same.find(({ isCertain, check }) => isCertain && !check) ?? same[0]),
-    /** The first keepalived.conf line that checks, starts or configures an NFS server. */
-    nfsLine: nfsLines[0],
+    disks,
+    /**
+     * The first keepalived.conf line that checks, starts or configures an NFS server. Undefined for a gateway to a
+     * cluster file system, which has no storage to move.
+     */
+    nfsLine: isGateway ? undefined : nfsLine,
+    /** The key of kp2pcm.yaml for the server of `nfsLine`. */
+    nfsKey: signs?.isGanesha ? ('ganesha' as const) : ('nfs' as const),
     /**
      * The exported NFS directories. The list starts with the exports that the scripts create. It continues with
      * the entries of /etc/exports, taken from the first node that has any.
@@ -61,6 +71,25 @@ export function findStorageManagedByScripts(group: MovingGroup, { configurations
     ],
     /** The DRBD resource that a script promotes or demotes. */
     drbd: allCommands.find((command) => command.kind === 'drbd')?.resource,
+  };
+}
+
+function findSignsOfOtherServer(group: MovingGroup, configurations: FailoverCluster['configurations']) {
+  const [scripts, processes] = [listTrackedNames([group], 'script'), listTrackedNames([group], 'process')];
+  const notifyScripts = new Set(
+    listInstancesAndSyncGroup(group).flatMap(({ members }) => listSupportedScripts(members)),
+  );
+  const checks = configurations.flatMap(({ storage }) =>
+    scripts.flatMap((name) => storage?.checks.get(name) ?? []),
+  );
+  const units = configurations.flatMap(({ notifiedUnits = [], trackProcesses }) => [
+    ...notifiedUnits.flatMap(({ script, unit }) => (notifyScripts.has(script) ? unit : [])),
+    ...trackProcesses.flatMap(({ name, argv }) => (processes.includes(name) ? argv : [])),
+  ]);
+  return {
+    isGanesha:
+      checks.some(({ namesGanesha }) => namesGanesha) || units.some((unit) => unit.includes('ganesha')),
+    hasClusterFilesystem: checks.some(({ namesClusterFilesystem }) => namesClusterFilesystem),
   };
 }
 

@@ -91,7 +91,7 @@ function buildFilesForGanesha(service: GaneshaService): PlanFile[] {
 export function describeNfsClientDowntime(service: GaneshaService): string {
   const sharedState =
     findNfsStateDirectory(service, 'ganesha') === undefined
-      ? ' Put RecoveryRoot on a disk that all nodes share. Otherwise clients lose their locks at each failover.'
+      ? ' All nodes need the same list of clients, through a shared RecoveryRoot or a RecoveryBackend in RADOS. Otherwise clients lose their locks at each failover.'
       : '';
   return (
     `${sharedState} With \`Lease_Lifetime = 10;\` in the NFSv4 block of /etc/ganesha/ganesha.conf, clients ` +

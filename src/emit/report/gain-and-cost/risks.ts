@@ -148,6 +148,9 @@ function describeFailback(plan: Plan): string {
   return failsBack(plan) ? ' The VIPs also fail back by themselves, even to a node whose data is old.' : '';
 }
 
+const adviceForGateway =
+  'If the server exports a cluster file system such as CephFS or Gluster, no storage moves, so accept KP658 in kp2pcm.yaml.';
+
 function listRisksOfDataScripts(plan: Plan): Risk[] {
   const groups = groupDataScriptsByTarget(plan);
   const clauses = (isManaged: boolean): string[] =>
@@ -174,7 +177,7 @@ function listRisksOfDataScripts(plan: Plan): Risk[] {
       brief: 'The cluster does not move the storage of your NFS server, so two nodes can write at once.',
       text:
         'The VIPs belong to an NFS server, but the cluster does not move its storage or the locks of its clients. ' +
-        `Your scripts may move the storage. ${explainRiskOfUnawaitedScripts(plan)}`,
+        `Your scripts may move the storage. ${explainRiskOfUnawaitedScripts(plan)} ${adviceForGateway}`,
     });
   if (managed.length > 0)
     risks.push({
@@ -193,7 +196,7 @@ function listRisksOfExports(plan: Plan): Risk[] {
   if (directories.length === 0 || plan.dataScripts?.some(({ target }) => target === 'disk')) return [];
   const text =
     `The cluster exports ${escapeToSingleLine(joinWithAnd(directories))}, but does not move the data. ` +
-    `If each node has its own copy, a failover loses the writes that were not copied yet.${describeFailback(plan)}`;
+    `If each node has its own copy, a failover loses the writes that were not copied yet.${describeFailback(plan)} ${adviceForGateway}`;
   const firstStep =
     'add the disk of the exports to kp2pcm.yaml, or make sure that all nodes have the same files';
   const brief = 'The cluster does not move the data of the NFS exports, so a failover can lose writes.';

@@ -7,7 +7,8 @@ import { type Contribution, formatInterval, type RuleOutcome } from '../../contr
 import { pacemakerFindings } from '../../findings.ts';
 import { formatServiceName, type PlacedService } from '../../model/placed-service.ts';
 import { describeRestartPolicy } from '../../model/service-recovery.ts';
-import type { Rule } from '../../rule.ts';
+import { adviseSyncGroupIfShared } from '../../model/sync-group-advice.ts';
+import type { Rule, RuleContext } from '../../rule.ts';
 import { findDependencyCycles } from '../../services/companion-checks.ts';
 import { translateServiceToResources } from '../../services/service.ts';
 import {
@@ -173,7 +174,8 @@ export const memberCheck: Rule = {
   name: 'member-check',
   sentence:
     'a check that only tests a service in the same resource group is not used for that group, because the cluster monitors the service',
-  translateToPacemaker({ services: { serviceChecks, replacedCheckKeys } }) {
+  translateToPacemaker(context) {
+    const { serviceChecks, replacedCheckKeys } = context.services;
     const singleNodeChecks = serviceChecks.filter(({ role }) => role === 'distant');
     const needed = new Set(
       serviceChecks.filter(({ role }) => role === 'needed-by').map(buildTrackedObjectKey),
@@ -188,7 +190,7 @@ export const memberCheck: Rule = {
               !needed.has(buildTrackedObjectKey(object)),
           ),
         ),
-      ...singleNodeChecks.map(warnThatTestedServiceRunsOnOneNode),
+      ...singleNodeChecks.map((match) => warnThatTestedServiceRunsOnOneNode(match, context)),
       { diagnostics: reportDeadlockBetweenVrrpInstances(singleNodeChecks) },
     ];
   },
@@ -283,7 +285,7 @@ function reportThatServiceResourceReplacesCheck(
   };
 }
 
-function warnThatTestedServiceRunsOnOneNode(match: CheckServiceMatch): Contribution {
+function warnThatTestedServiceRunsOnOneNode(match: CheckServiceMatch, context: RuleContext): Contribution {
   const { name, group, effects, service, home, isGuess, definitions } = match;
   const { name: instance } = group.source;
   const [id, place] = [service.name.value, home.source.name];
@@ -318,7 +320,8 @@ function warnThatTestedServiceRunsOnOneNode(match: CheckServiceMatch): Contribut
         at: definitions[0]?.directive.span,
         help: isSameGroup
           ? `remove the check from ${instance}: the cluster monitors ${id} itself`
-          : `if ${id} should run on every node, make it a clone that both instances need`,
+          : (adviseSyncGroupIfShared(match.unit, instance, context) ??
+            `if ${id} should run on every node, make it a clone that both instances need`),
       }),
     ],
   };

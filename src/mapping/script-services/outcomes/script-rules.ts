@@ -15,6 +15,7 @@ import { pacemakerFindings } from '../../findings.ts';
 import { findStorageManagedByScripts } from '../../model/found-storage.ts';
 import type { MovingGroup } from '../../model/moving-group.ts';
 import { formatServiceName, type PlacedService } from '../../model/placed-service.ts';
+import { adviseSyncGroupIfShared, appendSyncGroupAdvice } from '../../model/sync-group-advice.ts';
 import type { Rule, RuleContext } from '../../rule.ts';
 import { translateServiceToResources } from '../../services/service.ts';
 import { buildServiceResources } from '../../services/service-resources.ts';
@@ -95,6 +96,7 @@ function reportServicesStillStartedByScripts({ cluster, groups, services }: Rule
     )
       return [];
     const check = services.waitingFor(unit, group.id)?.name;
+    const syncGroup = adviseSyncGroupIfShared(unit, group.source.name, { groups, cluster });
     const [detail, help] = declaredUnits.has(unit)
       ? [
           `kp2pcm.yaml already defines ${unit}, and a service can be only one resource.`,
@@ -117,7 +119,7 @@ function reportServicesStillStartedByScripts({ cluster, groups, services }: Rule
       summary: `${words[0].value} still starts ${unit}`,
       detail,
       at,
-      help,
+      help: syncGroup === undefined ? help : `${syncGroup}. If this message remains, ${help}`,
     });
   });
 }
@@ -142,8 +144,8 @@ export const coveredScript: Rule = {
         ...[...groupByKey(replaced, ({ service }) => service).values()].map(
           reportNotifyScriptsReplacedByService,
         ),
-        ...[...lines.values()].map(([first]) => warnThatScriptConflictsWithPacemaker(first)),
-        ...warnOfScriptFilesThatStopClones(context),
+        ...[...lines.values()].map(([first]) => warnThatScriptConflictsWithPacemaker(first, context)),
+        ...warnOfScriptFilesThatStopServices(context),
       ],
     };
     return [starts, reportScriptsThatManageDisksOrNfs(context), ...describeWhatScriptsDo(context)];
@@ -165,44 +167,52 @@ function reportNotifyScriptsReplacedByService(
   });
 }
 
-function warnThatScriptConflictsWithPacemaker({
-  script,
-  call,
-  service: { name, place },
-  group,
-}: NotifyServiceCommand): Diagnostic {
-  const where =
-    place.kind === 'clone'
-      ? 'on every node'
-      : `only on the node that holds the VIPs of ${place.instance.value}`;
+function describeWhereServiceRuns({ place }: PlacedService): string {
+  return place.kind === 'clone'
+    ? 'on every node'
+    : `only on the node that holds the VIPs of ${place.instance.value}`;
+}
+
+function warnThatScriptConflictsWithPacemaker(
+  { script, call, service, group }: NotifyServiceCommand,
+  context: RuleContext,
+): Diagnostic {
+  const { name, home } = service;
   return report(pacemakerFindings.scriptAgainstService, {
     summary: `a notify script of ${group.source.name} ${call.verb}s ${call.unit}, which the cluster runs as ${name.value}`,
-    detail: `According to kp2pcm.yaml, the service runs ${where}. The script still runs, and the cluster either treats its effect as a failure or reverts it.`,
+    detail: `According to kp2pcm.yaml, the service runs ${describeWhereServiceRuns(service)}. The script still runs, and the cluster either treats its effect as a failure or reverts it.`,
     at: script.from.directive.span,
-    help: `remove the script from keepalived.conf, or ${name.value} from kp2pcm.yaml`,
+    help:
+      (home && home !== group ? adviseSyncGroupIfShared(call.unit, group.source.name, context) : undefined) ??
+      `remove the script from keepalived.conf, or ${name.value} from kp2pcm.yaml`,
   });
 }
 
-/** Warns about the notify scripts that still run, and that stop a cloned service among other commands. */
-function warnOfScriptFilesThatStopClones({ cluster, groups, services }: RuleContext): Diagnostic[] {
+/** Warns about the notify scripts that still run, and that stop a clone or another group's service among other commands. */
+function warnOfScriptFilesThatStopServices(context: RuleContext): Diagnostic[] {
+  const { cluster, groups, services } = context;
   const stops = cluster.configurations
     .flatMap(({ notifiedUnits = [] }) => notifiedUnits)
     .filter(({ verb, script }) => verb === 'stop' && !services.replaced.has(script));
-  const clones = services.all.filter(({ place }) => place.kind === 'clone');
   return groups.flatMap((group) => {
     const scripts = new Set(listNotifyScripts(group).flatMap(({ script, call }) => (call ? [] : script)));
-    return clones.flatMap(({ name, units }) => {
-      const stop = stops.find(({ script, unit }) => scripts.has(script) && units.includes(unit));
+    const foreign = services.all.filter(
+      ({ place, home }) => place.kind === 'clone' || (home && home !== group),
+    );
+    return foreign.flatMap((service) => {
+      const stop = stops.find(({ script, unit }) => scripts.has(script) && service.units.includes(unit));
       if (!stop) return [];
+      const follows =
+        service.place.kind === 'clone'
+          ? `. If ${stop.unit} must run only on the active node, ` +
+            `also give it follows: ${group.source.name} in kp2pcm.yaml instead of clone: true`
+          : '';
       return report(pacemakerFindings.scriptAgainstService, {
-        summary: `a notify script of ${group.source.name} stops ${stop.unit}, which the cluster runs as ${name.value}`,
-        detail:
-          'The service runs on every node. The script still runs, and the cluster treats each stop as a failure.',
+        summary: `a notify script of ${group.source.name} stops ${stop.unit}, which the cluster runs as ${service.name.value}`,
+        detail: `The service runs ${describeWhereServiceRuns(service)}. The script still runs, and the cluster treats each stop as a failure.`,
         at: stop.script.from.directive.span,
         notes: stop.at ? [{ text: 'this command does it', at: stop.at }] : [],
-        help:
-          `remove the command from the script. If ${stop.unit} must run only on the active node, ` +
-          `also give it follows: ${group.source.name} in kp2pcm.yaml instead of clone: true`,
+        help: `remove the command from the script${follows}${appendSyncGroupAdvice(stop.unit, group.source.name, context)}`,
       });
     });
   });

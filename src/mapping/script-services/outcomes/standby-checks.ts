@@ -1,4 +1,5 @@
 import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
+import type { FailoverCluster } from '../../../cluster/failover-cluster.ts';
 import { groupByKey } from '../../../collections/group-by-key.ts';
 import {
   after,
@@ -16,8 +17,11 @@ import {
 import { settle } from '../../../keepalived/run-election.ts';
 import { listServiceNamesOfResourceAgent } from '../../../keepalived/services/service-idioms.ts';
 import { getResourceLookupTables } from '../../../plan/contents.ts';
+import { ElementIds } from '../../../plan/element-ids.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { pacemakerFindings } from '../../findings.ts';
+import { type MovingGroup, mapInstancesToResourceGroups } from '../../model/moving-group.ts';
+import { appendSyncGroupAdvice } from '../../model/sync-group-advice.ts';
 
 /** A Keepalived check that always fails on a standby node, because a notify script stops the tested service there. */
 interface StandbyCheck {
@@ -35,12 +39,16 @@ export function reportChecksThatFailOnStandby(
   elections: readonly ElectionGroup[],
   toMigratedGroup: (group: ElectionGroup) => ElectionGroup,
   plan: Plan,
+  cluster: FailoverCluster,
 ): Diagnostic[] {
+  let groups: readonly MovingGroup[] | undefined;
   const { primitives } = getResourceLookupTables(plan);
   const managedUnits = new Set(primitives.flatMap(({ agent }) => listServiceNamesOfResourceAgent(agent)));
   return elections.flatMap((group) => {
     const found = group.contenders.flatMap(findChecksFailingOnStandby);
     if (found.length === 0) return [];
+    groups ??= mapInstancesToResourceGroups(cluster, new ElementIds(), {});
+    const allGroups = { groups, cluster };
     const remainingChecks = new Set(
       toMigratedGroup(group).contenders.flatMap(findChecksFailingOnStandby).map(formatTrackedObjectKey),
     );
@@ -59,6 +67,7 @@ export function reportChecksThatFailOnStandby(
               : managedUnits.has(checks[0].stopped.unit)
                 ? 'is replaced'
                 : 'has no effect',
+            appendSyncGroupAdvice(checks[0].stopped.unit, group.name, allGroups),
           )
         : [];
     });
@@ -160,6 +169,7 @@ function warnAboutCheckFailingOnStandby(
   checks: readonly [StandbyCheck, ...StandbyCheck[]],
   { summary, detail }: StandbyWarning,
   checkAfterMigration: 'remains' | 'is replaced' | 'has no effect',
+  syncGroupAdvice: string,
 ): Diagnostic {
   const [{ object, stopped }, ...others] = checks;
   const { unit, by, isConditional } = stopped;
@@ -210,7 +220,7 @@ function warnAboutCheckFailingOnStandby(
         ? `${isConditional ? `accept this warning if the check succeeds on a node without the VIPs. Otherwise ` : ''}let ` +
           `${unit} run on every node, and remove this stop command. ` +
           `Or make it a service in kp2pcm.yaml with \`follows: ${name}\`, remove ${object.name}, ` +
-          `and remove the commands that start and stop ${unit} from the scripts`
+          `and remove the commands that start and stop ${unit} from the scripts${syncGroupAdvice}`
         : `to fix it before the migration, remove ${object.name} from ${name}, or remove this stop command`,
   });
 }

@@ -4,7 +4,7 @@ import { defineMessageTypes } from '../../../../grammar/source/diagnostic.ts';
 export const storageFindings = defineMessageTypes({
   nfsServerFound: `KP500 note: the scripts check or control an NFS server
     The VIPs of this instance belong to an NFS server.
-    A service with \`nfs\` in kp2pcm.yaml lets Pacemaker move the disk, the server,
+    A service with \`nfs\` or \`ganesha\` in kp2pcm.yaml lets Pacemaker move the disk, the server,
     the exports and the locks of the clients with the VIPs. docs/guide/nfs.md describes the migration.`,
   mountWithoutFencing: `KP501 warning: a notify script mounts a disk, and the cluster has no fencing
     If two nodes mount a shared disk with an ordinary file system, the data is destroyed.

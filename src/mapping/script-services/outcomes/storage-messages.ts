@@ -4,6 +4,7 @@ import type { ManualStep } from '../../../plan/plan.ts';
 import { type Contribution, explainLinesInReport, listSourcePositions } from '../../contribution.ts';
 import { findStorageManagedByScripts, isSamePath } from '../../model/found-storage.ts';
 import type { MovingGroup } from '../../model/moving-group.ts';
+import { appendSyncGroupAdvice } from '../../model/sync-group-advice.ts';
 import type { RuleContext } from '../../rule.ts';
 import { isFencingEnabled } from '../../rule.ts';
 import { getFilesystemThatServiceMounts, type StorageScript } from '../choice/storage-scripts.ts';
@@ -61,10 +62,12 @@ function reportReplacedStorageScripts(scripts: readonly [StorageScript, ...Stora
   });
 }
 
+const isNfsServer = (unit: string): boolean => unit === 'nfs-server' || unit === 'nfs-ganesha';
+
 function reportUnmanagedStorage(group: MovingGroup, context: RuleContext): Diagnostic[] {
   const { name } = group.source;
   const { all } = context.services;
-  const { disks, nfsLine } = findStorageManagedByScripts(group, context.cluster);
+  const { disks, nfsLine, nfsKey } = findStorageManagedByScripts(group, context.cluster);
   const managed = all.flatMap((service) => getFilesystemThatServiceMounts(service) ?? []);
   // The verdict names a mount in a check (KP657).
   const unmanaged = disks.filter(
@@ -74,7 +77,7 @@ function reportUnmanagedStorage(group: MovingGroup, context: RuleContext): Diagn
         ({ device, directory }) => device !== disk.device && !isSamePath(directory, disk.directory),
       ),
   );
-  const block = nfsLine ? 'nfs' : 'filesystem';
+  const block = nfsLine ? nfsKey : 'filesystem';
   const isSafe = isFencingEnabled(context);
   const mounts = unmanaged.map(({ device, directory, from, isCertain }) =>
     report(isSafe ? storageFindings.mountInScript : storageFindings.mountWithoutFencing, {
@@ -89,13 +92,15 @@ function reportUnmanagedStorage(group: MovingGroup, context: RuleContext): Diagn
       help: `add ${isSafe ? '' : 'fencing devices and '}a service with \`${block}\` to kp2pcm.yaml; kp2pcm init proposes it`,
     }),
   );
-  const isServerManaged = all.some(({ found, units }) => !found && units.includes('nfs-server'));
+  const isServerManaged = all.some(({ found, units }) => !found && units.some(isNfsServer));
   if (!nfsLine || isServerManaged) return mounts;
   const server = report(storageFindings.nfsServerFound, {
     summary: `the scripts of ${name} check or control an NFS server`,
     detail: 'This plan does not move the exports and the locks of the clients with the VIPs.',
     at: nfsLine.directive.span,
-    help: 'add a service with `nfs` to kp2pcm.yaml; kp2pcm init proposes it, and docs/guide/nfs.md describes the migration',
+    help:
+      `add a service with \`${nfsKey}\` to kp2pcm.yaml; kp2pcm init proposes it, and docs/guide/nfs.md describes the migration` +
+      appendSyncGroupAdvice(nfsKey === 'nfs' ? 'nfs-server' : 'nfs-ganesha', name, context),
   });
   return [server, ...mounts];
 }
