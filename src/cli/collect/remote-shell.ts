@@ -35,7 +35,7 @@ export class ConnectionError extends Error {
       return { detail, help: 'run kp2pcm in a terminal, or log in as root or with sudo without a password' };
     if (/\bsudo(?:ers)?\b/.test(this.output))
       return { detail, help: 'log in as root, or with an account that may run bash with sudo: USER@HOST' };
-    return { detail, help: `check that this command works: ssh ${destination} bash --version` };
+    return { detail, help: `check that this command works: ssh -o RemoteCommand=none ${destination} bash --version` };
   }
 }
 
@@ -44,7 +44,16 @@ export class ConnectionError extends Error {
  * The log level keeps the banner of sshd out of error messages.
  */
 const defaultSsh =
-  'ssh -T -a -x -C -o LogLevel=ERROR -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3';
+  'ssh -a -x -C -o LogLevel=ERROR -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3';
+
+/**
+ * Returns the words of KP_SSH, or else of `fallback`. ssh refuses a command if ~/.ssh/config has one too.
+ * @param options Only ssh itself gets these, because another program may take no options.
+ */
+export function listSshWords(env: CliIo['env'], fallback: string, ...options: readonly string[]): string[] {
+  const [program = '', ...given] = (env['KP_SSH']?.trim() || fallback).split(/\s+/);
+  return [program, ...(program === 'ssh' ? [...options, '-o', 'RemoteCommand=none'] : []), ...given];
+}
 
 /** This leaves time to type a password, and ends the wait for a file on a dead NFS mount. */
 const answerTimeoutS = 120;
@@ -102,7 +111,7 @@ export class RemoteShell {
   allowedBytes: number = collectLimits.answerBytes;
 
   constructor(destination: string, { env, cwd }: CliIo) {
-    const [program = '', ...options] = (env['KP_SSH']?.trim() || defaultSsh).split(/\s+/);
+    const [program = '', ...options] = listSshWords(env, defaultSsh, '-T');
     const child = spawn(program, [...options, destination, 'bash', '--norc', '-s'], { env, cwd });
     this.#child = child;
     child.stdout.setEncoding('utf8').on('data', (text: string) => {

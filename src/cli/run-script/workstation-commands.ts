@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { defaultWorkDirectory } from '../../plan/work-directory.ts';
 import { quoteText } from '../../shell/quote-text.ts';
+import { listSshWords } from '../collect/remote-shell.ts';
 import type { Session } from '../session.ts';
 import type { RelayConnection } from './relay-connection.ts';
 import type { ScriptToRun } from './script-to-run.ts';
@@ -22,7 +23,7 @@ export function describeWorkstationCommands(
   // A migrate.sh from standard output has no check.sh beside it, but puts one on the nodes. A plain one does not.
   const isLocal = script.path !== undefined && (script.hasSiblings || script.isPlain);
   const stored = quoteText(`${env['KP_WORK_DIR'] || defaultWorkDirectory}/scripts/`);
-  const ssh = (env['KP_SSH']?.trim() || 'ssh').split(/\s+/).map(quoteText).join(' ');
+  const ssh = listSshWords(env, 'ssh').map(quoteText).join(' ');
   const asRoot = relays.map(
     (one) => `${ssh} -t ${quoteText(one.destination)}${one.shell.usesSudo ? ' sudo' : ''}`,
   );

@@ -14,6 +14,8 @@ LOCK_FILE=${KP_LOCK_FILE:-/run/kp2pcm.lock}
 ssh_options='-o BatchMode=yes -o ControlPath=none -o LogLevel=ERROR'
 ssh_options+=' -o ConnectTimeout=10 -o ServerAliveInterval=5 -o ServerAliveCountMax=3'
 KP_SSH=${KP_SSH:-ssh $ssh_options}
+# ~/.ssh/config may have a command and a terminal for interactive logins.
+if [[ ${KP_SSH%% *} == ssh ]]; then KP_SSH="ssh -T -o RemoteCommand=none${KP_SSH#ssh}"; fi
 
 # Temporary files go to /run, so that a full or read-only disk cannot prevent a rollback.
 if [[ -w /run ]]; then export TMPDIR=/run; fi

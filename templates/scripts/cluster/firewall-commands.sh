@@ -24,7 +24,7 @@ print_firewall_commands() { # PROBES CLOSED-PORTS
     elif [[ -n $text ]]; then
       # Each line of KP_LOGINS has the name of a machine, and the words that run a command there as root.
       login=$(awk -v node="$node" '$1 == node { sub(/^[^ ]* /, ""); print; exit }' <<<"${KP_LOGINS:-}")
-      joined+=${joined:+$' &&\n'}"${login:-ssh -t $node sudo} $(double_quote "sh -c $(double_quote "$text")")"
+      joined+=${joined:+$' &&\n'}"${login:-ssh -o RemoteCommand=none -t $node sudo} $(double_quote "sh -c $(double_quote "$text")")"
     fi
   done
   if [[ -n $joined ]]; then alert "To open the ports for the nodes only, run this on your workstation:"$'\n'"$joined"; fi

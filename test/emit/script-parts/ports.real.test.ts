@@ -82,9 +82,9 @@ describe.skipIf(!canRun)('the probe of the ports', () => {
       '!! lb2: lb1 cannot reach TCP port 2224 and UDP port 5405 and UDP port 5406 here.',
       '!! witness: lb1 lb2 cannot reach TCP port 2224 and TCP port 5403 here.',
       '!! To open the ports for the nodes only, run this on your workstation:',
-      expect.stringMatching(/^ssh -t lb1 sudo "sh -c .* tee -a .* &&$/),
+      expect.stringMatching(/^ssh -o RemoteCommand=none -t lb1 sudo "sh -c .* tee -a .* &&$/),
       expect.stringMatching(/^ssh -t admin@lb2 sudo .* &&$/),
-      expect.stringMatching(/^ssh -t witness sudo /),
+      expect.stringMatching(/^ssh -o RemoteCommand=none -t witness sudo /),
       'open',
       ...['ip saddr { 192.0.2.1, 192.0.2.2 }', 'ip6 saddr { 2001:db8::1, 2001:db8::2 }'].flatMap((nodes) =>
         [2224, 5403].map((port) => `${nodes} tcp dport ${port} accept`),
