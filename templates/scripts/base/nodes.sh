@@ -60,7 +60,7 @@ exec_on_node_with_stdin() { # INPUT-FILE NODE COMMAND...
 # With LogLevel=ERROR, ssh reports why it cannot log in, but not that an open connection has timed out.
 start_shell_on_node() { # NODE
   local status=0
-  $KP_SSH "$1" bash --norc -s || status=$?
+  no_proxy=$original_no_proxy $KP_SSH "$1" bash --norc -s || status=$?
   if [[ $status == 255 && $KP_SSH == *LogLevel=ERROR* ]]; then echo "The ssh connection to $1 has failed." >&2; fi
   return "$status"
 }
@@ -71,7 +71,7 @@ print_bash_script_to_run_on_node() { # FIRST-LINE INPUT-FILE NODE COMMAND...
   local program
   # shellcheck disable=SC2016 # the node expands PATH
   printf -v program '%s\n' "$1" 'export LC_ALL=C PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin' 'umask 022' \
-    'set -euo pipefail' "$node_functions" "this_node=$3" "$(quote_words "${@:4}")" 'exit; }'
+    'set -euo pipefail' "$node_functions" node_bypass_proxy "this_node=$3" "$(quote_words "${@:4}")" 'exit; }'
   # shellcheck disable=SC2016 # the node expands this command
   printf 'eval "$(head -c %d)"\n%s' "${#program}" "$program"
   cat "$2"

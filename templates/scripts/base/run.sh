@@ -17,6 +17,10 @@ KP_SSH=${KP_SSH:-ssh $ssh_options}
 # ~/.ssh/config may have a command and a terminal for interactive logins.
 if [[ ${KP_SSH%% *} == ssh ]]; then KP_SSH="ssh -T -o RemoteCommand=none${KP_SSH#ssh}"; fi
 
+# pcs would send its requests for the nodes to root's proxy. The package manager and ssh get the original value back.
+node_bypass_proxy() { export original_no_proxy=${original_no_proxy-${no_proxy-}} no_proxy='*'; }
+node_bypass_proxy
+
 # Temporary files go to /run, so that a full or read-only disk cannot prevent a rollback.
 if [[ -w /run ]]; then export TMPDIR=/run; fi
 

@@ -13,7 +13,7 @@ node_list_missing_programs() { # PROGRAM|AGENT...
 }
 
 node_check_repository() {
-  local name
+  local name no_proxy=$original_no_proxy
   if command -v pcs >/dev/null || command -v apt-get >/dev/null || dnf -q list pcs >/dev/null; then return 0; fi
   name=$(dnf -q repolist --disabled | grep -ioE '^(ha|ol[0-9]+_addons|(rhel-.*-)?highavailability(-rpms)?) ' || true)
   echo "problem no enabled repository has pcs. Run: dnf config-manager --set-enabled ${name:-HIGHAVAILABILITY-REPO}"
@@ -37,6 +37,7 @@ install_packages() {
 
 # Installed packages are not upgraded, because an upgrade would restart a running cluster.
 node_install_packages() { # "DEBIAN-PACKAGE..." "FEDORA-PACKAGE..."
+  local no_proxy=$original_no_proxy
   # shellcheck disable=SC2086 # one word for each package
   if command -v apt-get >/dev/null; then
     # On Ubuntu 24.04, needrestart would restart each service with an outdated library, on all nodes at the same time.
