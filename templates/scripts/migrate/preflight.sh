@@ -110,20 +110,24 @@ check_nodes() {
   check_releases say
 }
 
-# Prints the releases, and their problems. Without pcs, it judges the release that apt would install.
+# Prints the releases, and their problems. Without pcs, it judges the release that --install would bring.
 node_check_releases() { # OLDEST-PCS SYNTAX-OF-PCS say|hide
-  local version
+  local version fitting=(0.12) no_proxy=$original_no_proxy
   if command -v pcs >/dev/null; then
     version=$(pcs --version)
     # Pacemaker 2.0 prints its version on standard error.
     echo "$3 pcs $version, $(crm_resource --version 2>&1 | grep -o '^Pacemaker [0-9.]*')," \
       "Corosync $(corosync -v 2>/dev/null | sed -n "s/.*version '\([0-9.]*\).*/\1/p")"
   else
-    version=$(apt-cache policy pcs 2>/dev/null | sed -nE 's/^ *Candidate: ([0-9]+:)?([0-9.]+).*/\2/p') || true
+    version=$(apt-cache policy pcs 2>/dev/null | sed -nE 's/^ *Candidate: ([0-9]+:)?([0-9.]+).*/\2/p') ||
+      version=$(dnf -q list pcs 2>/dev/null | sed -nE '$s/^pcs\.\S+ +([0-9]+:)?([0-9.]+).*/\2/p') || true
   fi
   if [[ -z $version ]]; then return 0; fi
   printf '%s\n' "$1" "$version" | sort -VC || echo "problem pcs $version is too old. The plan needs $1 or later."
-  if [[ $version != "$2"* ]]; then echo "problem pcs $version has another syntax than $2, which this script uses"; fi
+  # Releases after 0.12 reject the rules of the portable syntax, and accept the syntax of 0.12.
+  if [[ $version =~ ^0\.([0-9]|1[0-2])\. ]]; then fitting=(portable "0.${BASH_REMATCH[1]}"); fi
+  [[ " ${fitting[*]} " == *" $2 "* ]] ||
+    echo "problem pcs $version has another syntax than this script. Translate again with --pcs ${fitting[0]}"
 }
 
 # Runs in preflight, and again after --install.
@@ -131,7 +135,7 @@ check_releases() { # say|hide
   local versions oldest_pcs=0.10.8
   # pcs 0.10.10 is the first release that accepts the role name Promoted.
   if [[ -n ${plan[followed]} ]]; then oldest_pcs=0.10.10; fi
-  query_nodes "${reachable_nodes[*]}" node_check_releases "$oldest_pcs" "${PCS:+$PCS.}" "$1"
+  query_nodes "${reachable_nodes[*]}" node_check_releases "$oldest_pcs" "${PCS:-portable}" "$1"
   print_messages_from_nodes
   # Compare the versions of pcs, Pacemaker and Corosync between the nodes. Like pcs, ignore the package revisions.
   versions=$(sed -nE 's/^[^ ]+ [a-z]+ (pcs [0-9].* Pacemaker [0-9].* Corosync [0-9].*)/\1/p' <<<"$node_output" | sort -u)
