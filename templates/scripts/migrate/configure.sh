@@ -88,6 +88,12 @@ hide_expected_pcs_output() {
   grep -vE "^(Deprecation )?Warning: ($chosen|$limits)|^(Adding .*Options: |Assumed agent name |CIB updated)" || true
 }
 
+# Pacemaker 3.0.2 has renamed the properties stonith-* to fencing-*.
+rename_property() { # NAME[=VALUE]
+  if { echo Pacemaker 3.0.2 && crm_resource --version | grep '^Pacemaker '; } 2>/dev/null | sort -VC; then set -- "${1/#stonith-/fencing-}"; fi
+  echo "$1"
+}
+
 # Queues a `pcs property set` command for those of the given cluster properties that migrate.sh is allowed to change.
 set_cluster_properties() { # NAME=VALUE...
   local wanted names name value version kept force=() set=()
@@ -98,10 +104,8 @@ set_cluster_properties() { # NAME=VALUE...
     # The timeouts of the plan do not fit an sbd that the administrator has set up, and could shut Pacemaker down.
     if [[ $wanted == stonith-*timeout=* ]] && is_sbd_left_to_administrator; then continue; fi
     names=${wanted%%=*}
-    if [[ $names == stonith-enabled ]]; then # Pacemaker 3.0.2 has renamed stonith-enabled to fencing-enabled.
-      names='stonith-enabled fencing-enabled stonith-watchdog-timeout fencing-watchdog-timeout'
-      if printf '%s\n' 3.0.2 "$version" | sort -VC; then wanted=fencing-enabled=${wanted#*=}; fi
-    fi
+    if [[ $names == stonith-enabled ]]; then names+=' stonith-watchdog-timeout'; fi
+    if [[ $names == stonith-* ]]; then names+=" ${names//stonith-/fencing-}" wanted=$(rename_property "$wanted"); fi
     if [[ $wanted == no-quorum-policy=demote && $version == @(1.*|2.0.[0-4]*) ]]; then
       warn "Pacemaker $version lacks $wanted, so the cluster gets stop. A loss of quorum then stops the database servers."
       wanted=no-quorum-policy=stop

@@ -191,7 +191,8 @@ require_running_sbd() {
 # configure step does not load such a plan again.
 restore_watchdog_wait() {
   if [[ $dry_run == yes || -n $(read_watchdog_wait) ]] || is_sbd_left_to_administrator; then return 0; fi
-  run crm_attribute --type crm_config --name stonith-watchdog-timeout --update "${plan["property stonith-watchdog-timeout"]}"
+  run crm_attribute --type crm_config --name "$(rename_property stonith-watchdog-timeout)" \
+    --update "${plan["property stonith-watchdog-timeout"]}"
 }
 
 unblock_failed_stops_after_change() {
