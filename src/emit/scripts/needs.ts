@@ -13,46 +13,46 @@ import { unwrapAgent } from '../../plan/wrapped-agents.ts';
 import { type CommandWord, createNodeNameFormatter, type NodeNameFormatter } from '../commands/words.ts';
 import { listDrillWarnings } from '../report/scripts.ts';
 
-/**
- * The programs that a resource agent needs, and the extra packages that provide them on Debian and on Fedora or RHEL.
- */
+/** A program or OCF agent that a node needs, and the extra package that has it on Debian and on Fedora or RHEL. */
 interface Requirement {
-  readonly programs: readonly string[];
+  readonly program: string;
   readonly debian?: string;
   readonly fedora?: string;
 }
 
-const requirements: Readonly<Record<string, Requirement>> = {
-  'ocf:kp2pcm:neighbours': {
-    programs: ['arping', 'ping'],
-    debian: 'iputils-arping iputils-ping',
-    fedora: 'iputils',
-  },
-  'ocf:kp2pcm:no-accept': { programs: ['nft'], debian: 'nftables', fedora: 'nftables' },
-  'ocf:heartbeat:IPaddr2': { programs: ['arping'], debian: 'iputils-arping', fedora: 'iputils' },
+const inPackage = (program: string, debian = program, fedora = debian): Requirement => ({
+  program,
+  debian,
+  fedora,
+});
+
+const arping = inPackage('arping', 'iputils-arping', 'iputils');
+
+const requirements: Readonly<Record<string, readonly Requirement[]>> = {
+  'ocf:kp2pcm:neighbours': [arping, inPackage('ping', 'iputils-ping', 'iputils')],
+  'ocf:kp2pcm:no-accept': [inPackage('nft', 'nftables')],
+  'ocf:heartbeat:IPaddr2': [arping],
   // The ethmonitor agent needs the programs arping and bc. If one is missing, it fails with the error "not installed".
-  'ocf:heartbeat:ethmonitor': {
-    programs: ['arping', 'bc'],
-    debian: 'iputils-arping bc',
-    fedora: 'iputils bc',
-  },
-  'ocf:heartbeat:ldirectord': {
-    programs: ['ldirectord', 'ipvsadm'],
-    debian: 'ldirectord',
-    fedora: 'ldirectord',
-  },
+  'ocf:heartbeat:ethmonitor': [arping, inPackage('bc')],
+  // The package of ldirectord depends on that of ipvsadm.
+  'ocf:heartbeat:ldirectord': [
+    inPackage('ocf:heartbeat:ldirectord', 'ldirectord'),
+    inPackage('ldirectord'),
+    { program: 'ipvsadm' },
+  ],
   // Without ipvsadm, the cutover would send clients to a real server that has failed.
-  [checkerUnit]: { programs: ['ipvsadm'], debian: 'ipvsadm', fedora: 'ipvsadm' },
-  'ocf:heartbeat:nfsserver': { programs: ['exportfs'], debian: 'nfs-kernel-server', fedora: 'nfs-utils' },
-  'ocf:heartbeat:nfsnotify': {
-    programs: ['killall', 'pgrep', 'sm-notify'],
-    debian: 'psmisc nfs-common',
-    fedora: 'psmisc nfs-utils',
-  },
-  'ocf:heartbeat:pgsqlms': { programs: [], debian: 'resource-agents-paf', fedora: 'resource-agents-paf' },
-  'ocf:linbit:drbd': { programs: ['drbdadm'], debian: 'drbd-utils', fedora: 'drbd-pacemaker' },
-  'ocf:pacemaker:ping': { programs: ['ping'], debian: 'iputils-ping' },
-  'stonith:fence_xvm': { programs: ['fence_xvm'], debian: 'fence-virt', fedora: 'fence-virt' },
+  [checkerUnit]: [inPackage('ipvsadm')],
+  'ocf:heartbeat:nfsserver': [inPackage('exportfs', 'nfs-kernel-server', 'nfs-utils')],
+  'ocf:heartbeat:nfsnotify': [
+    inPackage('killall', 'psmisc'),
+    { program: 'pgrep' },
+    inPackage('sm-notify', 'nfs-common', 'nfs-utils'),
+  ],
+  'ocf:heartbeat:pgsqlms': [inPackage('ocf:heartbeat:pgsqlms', 'resource-agents-paf')],
+  // ELRepo has this agent in drbd9x-utils, and no package drbd-pacemaker.
+  'ocf:linbit:drbd': [inPackage('ocf:linbit:drbd', 'drbd-utils', 'drbd-pacemaker'), { program: 'drbdadm' }],
+  'ocf:pacemaker:ping': [{ program: 'ping', debian: 'iputils-ping' }],
+  'stonith:fence_xvm': [inPackage('fence_xvm', 'fence-virt')],
 };
 
 /**
@@ -60,20 +60,18 @@ const requirements: Readonly<Record<string, Requirement>> = {
  */
 const separatelyPackagedFenceAgents = /^stonith:fence_(aws|azure_arm|gce|virsh)$/;
 
-function lookUpRequirementsOfAgent(agent: string): Requirement {
+function lookUpRequirementsOfAgent(agent: string): readonly Requirement[] {
   const [, device] = /^stonith:(fence_.*)$/.exec(agent) ?? [];
   const [, packageSuffix = 'all'] = separatelyPackagedFenceAgents.exec(agent) ?? [];
-  const fencing = { debian: 'fence-agents', fedora: `fence-agents-${packageSuffix.replaceAll('_', '-')}` };
-  const requirement = requirements[agent] ?? (device ? { programs: [device], ...fencing } : { programs: [] });
+  const fedora = `fence-agents-${packageSuffix.replaceAll('_', '-')}`;
+  const listed = requirements[agent] ?? (device ? [inPackage(device, 'fence-agents', fedora)] : []);
   // Treat an OCF agent as a required program too, because its file must already be installed on each node. Skip
   // kp2pcm's own agents, because migrate.sh installs them.
-  return /^ocf:(?!kp2pcm:)/.test(agent)
-    ? { ...requirement, programs: [agent, ...requirement.programs] }
-    : requirement;
+  return /^ocf:(?!kp2pcm:)/.test(agent) ? [{ program: agent }, ...listed] : listed;
 }
 
 const lookUpRequirements = (agents: readonly string[]): Requirement[] =>
-  [...new Set(agents.map(unwrapAgent))].sort().map(lookUpRequirementsOfAgent);
+  [...new Set(agents.map(unwrapAgent))].sort().flatMap(lookUpRequirementsOfAgent);
 
 /** Lists the agents of a plan, and the health checker if it is Keepalived. */
 export const listAgentsAndChecker = (plan: Plan): string[] => [
@@ -83,9 +81,7 @@ export const listAgentsAndChecker = (plan: Plan): string[] => [
 
 /** Lists the packages that resource agents need in addition to those of the cluster. */
 export function listPackagesOfAgents(agents: readonly string[], system: 'debian' | 'fedora'): string[] {
-  return [
-    ...new Set(lookUpRequirements(agents).flatMap((requirement) => requirement[system]?.split(' ') ?? [])),
-  ];
+  return [...new Set(lookUpRequirements(agents).flatMap((requirement) => requirement[system] ?? []))];
 }
 
 /**
@@ -93,10 +89,14 @@ export function listPackagesOfAgents(agents: readonly string[], system: 'debian'
  * such as `needs_programs arping bc`. These shell functions are defined in templates/scripts/plan/plan.sh.
  */
 export function listAgentRequirements(agents: readonly string[]): string[][] {
+  const all = lookUpRequirements(agents);
+  // `node_select_packages` leaves a package out on a node that has its program.
+  const listPackages = (system: 'debian' | 'fedora'): string[] =>
+    all.flatMap(({ program, [system]: name }) => (name ? `${name}=${program}` : []));
   const calls = {
-    needs_programs: lookUpRequirements(agents).flatMap(({ programs }) => programs),
-    needs_debian_packages: listPackagesOfAgents(agents, 'debian'),
-    needs_fedora_packages: listPackagesOfAgents(agents, 'fedora'),
+    needs_programs: all.map(({ program }) => program),
+    needs_debian_packages: listPackages('debian'),
+    needs_fedora_packages: listPackages('fedora'),
   };
   return Object.entries(calls).flatMap(([name, words]) =>
     words.length > 0 ? [[name, ...new Set(words)]] : [],

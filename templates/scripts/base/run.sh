@@ -133,7 +133,8 @@ run() { # COMMAND ARGUMENT...
   log_description_and_run "$(quote_words "$@")" "$@"
 }
 
-# The output goes to the log. It is printed only if the command fails, except for lines of the form `[NODE] warn TEXT`.
+# The output goes to the log, and only lines of the form `[NODE] warn TEXT` are printed. If the command fails, its last
+# lines go to standard error like the final message, because `kp2pcm run` keeps the order only within one stream.
 log_description_and_run() { # DESCRIPTION COMMAND...
   local output line status=0
   say "+ $1"
@@ -142,7 +143,7 @@ log_description_and_run() { # DESCRIPTION COMMAND...
   output=$("${@:2}" 2>&1 </dev/null | sed -uE '/^ *([0-9]+ +)?</d' | { tee -a "$log_file" 2>/dev/null || true; }) ||
     status=$?
   if ((status != 0)); then
-    printf '%s\n' "This command has failed: $1" ${output:+"$output"} 2>/dev/null || true
+    { echo "This command has failed: $1" && printf %s "${output:+$output$'\n'}" | tail -n 25; } >&2 2>/dev/null || true
     return "$status"
   fi
   while read -r line; do

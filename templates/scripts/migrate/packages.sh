@@ -20,9 +20,10 @@ node_check_repository() {
 }
 
 install_packages() {
-  local lacks
+  local lacks text
   say "Installing the packages on ${nodes[*]}. That can take some minutes."
-  log_description_and_run "on ${nodes[*]}: apt-get install${plan[debian]}, or dnf install${plan[fedora]}" \
+  text=$(sed -E 's/=[^ ,]+//g' <<<"apt-get install${plan[debian]}, or dnf install${plan[fedora]}")
+  log_description_and_run "on ${nodes[*]}, as far as missing: $text" \
     on_nodes "${nodes[*]}" node_install_packages "${plan[debian]# }" "${plan[fedora]# }"
   if [[ $dry_run == yes ]]; then return 0; fi
   lacks=$(on_nodes "${reachable_nodes[*]}" node_list_missing_programs "${requirements[@]}" | sed 's/ / still lacks /')
@@ -35,20 +36,32 @@ install_packages() {
   exit_if_problems_found "The packages are installed, and nothing else has been changed."
 }
 
+# A package of the form NAME=PROGRAM is needed only if that program or agent is missing. Another package may have it.
+node_select_packages() { # "PACKAGE..."
+  local word words
+  read -ra words <<<"$1"
+  for word in "${words[@]}"; do
+    if [[ $word != *=* || -n $(node_list_missing_programs "${word#*=}") ]]; then printf ' %s' "${word%=*}"; fi
+  done
+}
+
 # Installed packages are not upgraded, because an upgrade would restart a running cluster.
+# shellcheck disable=SC2046,SC2086 # one word for each package
 node_install_packages() { # "DEBIAN-PACKAGE..." "FEDORA-PACKAGE..."
-  local no_proxy=$original_no_proxy
-  # shellcheck disable=SC2086 # one word for each package
+  local output no_proxy=$original_no_proxy
   if command -v apt-get >/dev/null; then
     # On Ubuntu 24.04, needrestart would restart each service with an outdated library, on all nodes at the same time.
     export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
-    if node_has_other_arping; then set -- "${1/iputils-arping/}"; fi
+    set -- $(node_select_packages "$1")
+    # pacemaker recommends all fence agents. Those in turn only recommend the programs that some of them need.
+    if [[ " $* " != *' fence-agents '* ]]; then set -- --no-install-recommends "$@"; fi
     # unattended-upgrades may hold the lock. The lists of packages may be outdated, or missing as in a cloud image.
-    set -- apt-get -q -y -o DPkg::Lock::Timeout=300 --no-upgrade --no-remove install $1
-    "$@" || { apt-get -q update && "$@"; }
+    set -- apt-get -q -y -o DPkg::Lock::Timeout=300 --no-upgrade --no-remove install "$@"
+    output=$({ "$@" || { apt-get -q update && "$@"; }; } 2>&1) && return 0
   else
-    # ELRepo has DRBD's agent in drbd9x-utils, and no package drbd-pacemaker.
-    if [[ -z $(node_list_missing_programs ocf:linbit:drbd) ]]; then set -- "$1" "${2/drbd-pacemaker/}"; fi
-    { rpm -q $2 || true; } | sed -n 's/^package \(.*\) is not installed$/\1/p' | xargs -r dnf -q -y install
+    set -- $({ rpm -q $(node_select_packages "$2") || true; } | sed -n 's/^package \(.*\) is not installed$/\1/p')
+    output=$(xargs -r dnf -q -y install <<<"$*" 2>&1) && return 0
   fi
+  # Only a failure is printed, so that the output of another node cannot hide it. apt and dnf have their own logs.
+  echo "$output" && return 1
 }

@@ -75,7 +75,7 @@ node_install_device_packages() {
   done
   printf '%s\n' "${new_units[@]}" >"$record" # If this function is killed, the next run removes the masks.
   for unit in "${new_units[@]}"; do systemctl mask "$unit"; done
-  node_install_packages '--no-install-recommends pcs corosync-qnetd pacemaker-common' 'pcs corosync-qnetd' || status=$?
+  node_install_packages 'pcs corosync-qnetd pacemaker-common' 'pcs corosync-qnetd' || status=$?
   for unit in "${new_units[@]}"; do
     systemctl unmask "$unit"
     systemctl disable "$unit" 2>/dev/null || true # This fails if the unit still does not exist.

@@ -15,7 +15,10 @@ function listDependenciesForAgent(agent: string, list: 'requirements' | 'debian'
     echo "\${${list === 'requirements' ? 'requirements[*]' : `plan[${list}]`}}"`;
   const calls = listAgentRequirements([agent]);
   const words = calls.map((call) => call.map((word) => `'${word}'`).join(' ')).join('\n');
-  return execFileSync('bash', ['-c', program, 'bash', 'eval', words], { encoding: 'utf8' }).trim().split(' ');
+  return execFileSync('bash', ['-c', program, 'bash', 'eval', words], { encoding: 'utf8' })
+    .trim()
+    .split(' ')
+    .map((word) => word.replace(/=.*/, ''));
 }
 
 describe('the packages that --install installs', () => {
