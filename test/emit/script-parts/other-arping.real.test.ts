@@ -52,8 +52,9 @@ describe.skipIf(!canRun).each(['iputils-arping', 'arping'])("a node with Debian'
   });
 
   it('keeps that package with --install', () => {
-    const words = run('apt-get() { echo "$*"; }; node_install_packages "${plan[debian]}" ""').split(/\s/);
+    const install = 'apt-get() { echo "$*" >&3; }; node_install_packages "${plan[debian]}" "" 3>&1';
+    const words = run(install).split(/\s/);
     expect(words).toEqual(expect.arrayContaining(['--no-remove', 'pacemaker']));
-    expect(words.includes('iputils-arping')).toBe(!isOther);
+    expect(words).not.toContain('iputils-arping');
   });
 });

@@ -36,15 +36,77 @@ it.each([
 
 it('apt-get does not let needrestart restart services, waits for its lock, and fetches missing lists', () => {
   const { world, call } = simulatePair(`if [[ $name == apt-get ]]; then
-    echo "needrestart suspended: $(printenv NEEDRESTART_SUSPEND)"
+    printenv NEEDRESTART_SUSPEND >>"$STUB_WORLD/suspended"
     if [[ $2 == update ]]; then : >"$STUB_WORLD/lists"; elif [[ ! -e $STUB_WORLD/lists ]]; then stub_status=100; fi
   fi`);
-  expect(call('node_install_packages pcs pcs')).toEqual({
-    status: 0,
-    output: 'needrestart suspended: 1\n'.repeat(3),
-  });
+  expect(call('node_install_packages pcs pcs')).toEqual({ status: 0, output: '' });
+  expect(world.readFile('suspended')).toBe('1\n'.repeat(3));
   const install = expect.arrayContaining(['DPkg::Lock::Timeout=300', 'install', 'pcs']);
   expect(world.listCalls('apt-get').map(({ words }) => words)).toEqual([install, ['-q', 'update'], install]);
+});
+
+it('--install adds a package only if its program is missing, and only the fence agents bring recommended ones', () => {
+  const { world, call } = simulatePair();
+  call(`node_install_packages 'pcs bc=bc fence-agents=ping' ''; node_install_packages 'fence-agents=fence_none' ''
+    command() { [[ $2 != apt-get ]] && builtin command "$@"; }; rpm() { printf 'package %s is not installed\\n' "\${@:2}"; }
+    ln -s ../program "$STUB_WORLD/bin/dnf"; node_install_packages '' 'pcs bc=bc drbd-pacemaker=ocf:linbit:drbd'`);
+  const calls = [...world.listCalls('apt-get'), ...world.listCalls('dnf')];
+  expect(calls.map(({ words }) => words.slice(words.indexOf('install') + 1).join(' '))).toEqual([
+    '--no-install-recommends pcs',
+    'fence-agents',
+    'pcs drbd-pacemaker',
+  ]);
+});
+
+it('a failed installation ends with its cause, although the other node has printed more since', () => {
+  const { world } = simulatePair(`if [[ $name == apt-get ]]; then
+    if [[ $STUB_NODE == lb1 ]]; then command sleep 0.3; seq 700; else seq 700; echo 'E: No space left' >&2; stub_status=100; fi
+  fi`);
+  const { status, output } = world.runScript('migrate.sh', ['--step', 'prepare', '--install', '--yes']);
+  expect(status).toBe(1);
+  expect(output).toMatch(/\nlb2 E: No space left\n!! Stopped in the prepare step\..*\n$/);
+  expect(output.split('\n').length).toBeLessThan(40);
+  expect(world.readFile('work/migrate.log')).toContain('\nlb2 1\n');
+});
+
+it.each([
+  ['1.0.0', 'portable', '0.12'],
+  ['0.11.5', '0.12', 'portable'],
+] as const)(
+  'preflight refuses pcs %s for --pcs %s, and passes with the advised %s',
+  (version, given, advised) => {
+    const runPreflight = (pcs: typeof given) => {
+      const { world } = simulatePair(
+        `if [[ "$name $1" == 'pcs --version' ]]; then echo ${version}; exit; fi`,
+      );
+      // dialects.test.ts shows that --pcs adds this line.
+      if (pcs !== 'portable') world.editScript('migrate.sh', /^nodes=.*$/m, `$&\nPCS=${pcs}`);
+      return world.runScript('migrate.sh', ['--step', 'preflight']);
+    };
+    expect(runPreflight(given)).toEqual({
+      status: 1,
+      output: expect.stringContaining(`Translate again with --pcs ${advised}\n`),
+    });
+    const { status, output } = runPreflight(advised);
+    expect(status, output).toBe(0);
+  },
+);
+
+it('preflight refuses a later pcs before dnf has installed it', () => {
+  const ofFedora = `command() { [[ $2 != pcs ]] && builtin command "$@"; }; apt-cache() { return 127; }
+    dnf() { printf '%s\\n' 'Available Packages' 'pcs.noarch  1.0.1-2.fc46  updates'; }`;
+  expect(simulatePair().call(`${ofFedora}\ncheck_releases say`).output).toMatch(/pcs 1\.0\.1 .*--pcs 0\.12/);
+});
+
+it.each([
+  ['3.0.1', 'stonith'],
+  ['3.0.2', 'fencing'],
+])('Pacemaker %s gets the properties %s-*', (version, prefix) => {
+  const properties = (start: string) =>
+    `${start}-enabled=true ${start}-watchdog-timeout=14 ${start}-timeout=63s`;
+  const { output } = simulatePair().call(`STUB_PACEMAKER=${version}; is_sbd_left_to_administrator() { false; }
+    set_cluster_properties ${properties('stonith')}`);
+  expect(output).toContain(`property set ${properties(prefix)}\n`);
 });
 
 it('--install stops before pcsd is started if it has installed a pcs that is too old', () => {

@@ -269,7 +269,7 @@ describe('migrate.sh', () => {
     const { plan } = createSimulatedNodes('IPv6');
     const [first] = plan.resources.filter((resource) => resource.kind === 'primitive');
     if (!first) throw new Error('no primitive');
-    const more = ['stonith:fence_ipmilan', 'ocf:heartbeat:none-such'].map((agent, index) => ({
+    const more = ['stonith:fence_none', 'ocf:heartbeat:none-such'].map((agent, index) => ({
       ...first,
       id: `more${index}`,
       agent,
