@@ -73,6 +73,13 @@ function findFactsFile(node: NodeInput, files: FileTree): ReturnType<typeof read
   return main.kind === 'text' && main.text === file.content.text ? undefined : file;
 }
 
+/** Machines may share a host name, as NFS servers do. They then have addresses that the other one lacks. */
+function areFactsOfOneMachine(one: NodeFacts, other: NodeFacts): boolean {
+  const hasAllAddresses = (facts: NodeFacts, { addresses }: NodeFacts): boolean =>
+    addresses.every(({ address }) => facts.addresses.some((own) => own.address === address));
+  return one.name === other.name && (hasAllAddresses(one, other) || hasAllAddresses(other, one));
+}
+
 function readFactsOfNodes({ nodes, files, options }: ReadInput): NodeWithFacts[] {
   const all = nodes.map((node) => ({
     node,
@@ -80,7 +87,15 @@ function readFactsOfNodes({ nodes, files, options }: ReadInput): NodeWithFacts[]
   }));
   return all.map(({ node, value, diagnostics: errors }) => {
     // With --nodes, or in a copied directory, several nodes have the facts of one. Only the release applies to the others.
-    const isShared = all.some((other) => other.node !== node && other.value?.name === value?.name);
+    const sharers = all.filter((other) => value && other.value && areFactsOfOneMachine(value, other.value));
+    // If Keepalived manages all addresses, a copy shows only in its directory, or in a node that has the collected name.
+    const isShared = sharers.some(
+      (other) =>
+        other.node !== node &&
+        (value?.addresses.length ||
+          other.node.path === node.path ||
+          (value && isNameOfNode(other.node.name, value))),
+    );
     const facts = value && (!isShared || isNameOfNode(node.name, value)) ? value : undefined;
     const collected = value && !options.ignoreReleaseInFacts ? chooseReleaseOfNode(value) : undefined;
     const configId = facts?.keepalived.configId ?? facts?.name ?? node.name;

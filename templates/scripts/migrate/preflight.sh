@@ -87,7 +87,8 @@ check_nodes() {
   local lacking='problem missing: &. Add --install, or install the packages (on RHEL from HighAvailability).'
   if [[ ${option[install]:-} == yes ]]; then lacking='say the prepare step installs what is missing: &'; fi
   if [[ -z $this_node ]]; then
-    problem "This machine is not one of the nodes (${nodes[*]}). Run the script on a node."
+    problem "This machine is not one of the nodes (${nodes[*]}). Run the script on a node. If its host name differs," \
+      "add its node name with its address to /etc/hosts."
   fi
   for node in "${nodes[@]}"; do
     if [[ ${cluster[state]} != there ]]; then links+=" ${links_of[$node]:-$(look_up_node_ip_address "$node")}"; fi
