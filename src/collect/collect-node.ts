@@ -26,6 +26,7 @@ import { collectFindings } from './findings.ts';
 import { askForUnits } from './named-units.ts';
 import { type FileRequest, type VisitedNode, visitNeededFiles } from './needed-files.ts';
 import nodeFunctions from './node-functions.sh?raw';
+import { askForStops } from './preflight-checks.ts';
 
 /** Runs code in a root shell on the node, and returns the lines that it prints. All calls use the same shell. */
 export type AskNode = (code: string) => Promise<readonly string[]>;
@@ -72,10 +73,14 @@ export async function collectNode(host: string, ask: AskNode): Promise<Reported<
   if (main !== usualConfiguration && (isUsualFileNeeded || /[*?[{$#!"]/.test(main)))
     return refuse(`${usualConfiguration} cannot stand for ${main} in the copy`, copyYourself);
   const units = await askForUnits(fetched.services, ask);
+  const present = answered.flatMap(({ path, answer }) =>
+    answer === 'program' || answer instanceof Uint8Array ? path : [],
+  );
+  const preflight = await askForStops(configuration, fetched.services, new Set(present), ask);
   const emptyIncludes = fetched.emptyIncludes.filter(isAllowedPath);
   return {
     value: assembleDirectory(
-      { ...omitManagedAddresses(facts, configuration), units, emptyIncludes },
+      { ...omitManagedAddresses(facts, configuration), units, preflight, emptyIncludes },
       answered,
     ),
     diagnostics: [

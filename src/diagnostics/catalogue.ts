@@ -6,6 +6,7 @@ import { companionFindings } from '../companion/findings.ts';
 import { keepalivedFindings } from '../keepalived/findings.ts';
 import { mistakeFindings } from '../keepalived/mistakes/findings.ts';
 import { factsFindings } from '../keepalived/node-facts.ts';
+import { nodeRiskFindings } from '../keepalived/node-risk-findings.ts';
 import { fencingScriptFindings } from '../mapping/cluster-settings/fencing-scripts.ts';
 import { profileFindings } from '../mapping/cluster-settings/findings.ts';
 import { quorumDeviceFindings } from '../mapping/cluster-settings/quorum-device-findings.ts';
@@ -20,7 +21,7 @@ import { storageFindings } from '../mapping/script-services/outcomes/storage-fin
 import { obstacleFindings } from '../obstacles/findings.ts';
 import { rehearsalFindings } from '../rehearsal/findings.ts';
 import { verifyFindings } from '../verify/findings.ts';
-import { nodeRiskFindings, riskFindings } from './risk-findings.ts';
+import { riskFindings } from './risk-findings.ts';
 import { unusedInputFindings } from './unused-input-findings.ts';
 
 /**

@@ -34,6 +34,8 @@ export interface NodeFacts {
   readonly controls?: readonly KeepalivedControl[] | undefined;
   /** True if the search for `controls` has failed or timed out. */
   readonly isSearchUnfinished?: boolean | undefined;
+  /** What decides the stops of preflight. Absent on a migrated node. Stored facts may lack it. */
+  readonly preflight?: PreflightFacts | undefined;
   readonly addresses: readonly FixedAddress[];
   readonly servers: readonly RunningServer[];
   /** The services that the scripts name. Stored facts may lack it. */
@@ -61,6 +63,24 @@ export interface KeepalivedControl {
   readonly subject?: string | undefined;
   readonly file: string;
   readonly line: number;
+}
+
+export interface PreflightFacts {
+  /** The installed programs, such as `pcs 0.11.5, Pacemaker 2.1.5, Corosync 3.1.7`. Absent without pcs. */
+  readonly releases?: string | undefined;
+  /** The name of the Corosync cluster that the node belongs to. */
+  readonly cluster?: string | undefined;
+  readonly stops: readonly PossibleStop[];
+}
+
+/** A finding on a node, at which preflight stops if the plan needs what was checked. */
+export interface PossibleStop {
+  /** src/obstacles/preflight-stops.ts lists the kinds. An unknown one is ignored. */
+  readonly kind: string;
+  /** The address, file, unit or name that was checked. */
+  readonly subject?: string | undefined;
+  /** One sentence with the cause, and further ones with the remedy. */
+  readonly text: string;
 }
 
 /** A global address that Keepalived does not manage. */
@@ -190,6 +210,13 @@ export function findInvalidFact(facts: unknown): string | undefined {
       expectList(expectKeys({ kind: line, subject: allowAbsence(line), file: line, line: positive })),
     ),
     isSearchUnfinished: flag,
+    preflight: allowAbsence(
+      expectKeys({
+        releases: allowAbsence(line),
+        cluster: allowAbsence(line),
+        stops: expectList(expectKeys({ kind: line, subject: allowAbsence(line), text: line })),
+      }),
+    ),
     addresses: expectList((value) => (isFixedAddress(value) ? undefined : '')),
     servers: expectList(
       expectKeys({

@@ -23,6 +23,9 @@ export const obstacleFindings = defineMessageTypes({
   nodeWithoutFacts: `KP694 warning: only some nodes have facts
     kp2pcm collect writes kp2pcm-facts.json into the directory of each node. Corosync gets addresses from the facts only
     if all nodes have them. kp2pcm also knows neither the system of a node without facts, nor which scripts it lacks.`,
+  refusedByPreflight: `KP695 warning: preflight will refuse a node
+    kp2pcm collect has found something on a node at which migrate.sh stops, such as a VIP on lo. Remove the cause, and
+    collect again. Accepting this warning changes only the verdict, because preflight checks the nodes itself.`,
   stoppedFromOutside: `KP730 warning: a job or another unit stops Keepalived
     That moves no VIP in the cluster. Use a check instead. The VIPs then fail back, unless you set nopreempt.
     For planned work, use pcs node standby.`,

@@ -5,24 +5,28 @@ import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import { factsFileName } from '../keepalived/node-facts.ts';
 import type { ShownSource } from '../keepalived/shown-source.ts';
 import type { Plan } from '../plan/plan.ts';
+import type { TranslateOptions } from '../plan/translate-options.ts';
 import { joinWithAnd } from '../text/phrases.ts';
 import { warnOfChecksThatNeedPeer } from './checks-of-peer.ts';
 import { obstacleFindings } from './findings.ts';
 import { type NodeWithScripts, warnOfMissingScripts } from './missing-scripts.ts';
 import { warnOfOutsideControls } from './outside-controls.ts';
 import { warnOfOwners } from './owners.ts';
+import { warnOfPreflightStops } from './preflight-stops.ts';
 import { warnOfUnsupportedSystems } from './systems.ts';
 
 export function warnOfObstacles(
   nodes: readonly NodeWithScripts[],
   sources: readonly ShownSource[],
   plan: Plan,
+  { pcs }: TranslateOptions,
 ): Diagnostic[] {
   const configurations = nodes.flatMap(({ configuration }) => configuration ?? []);
   return [
     ...warnOfOwners(configurations, sources, plan),
     ...warnOfOutsideControls(configurations, plan),
     ...warnOfUnsupportedSystems(configurations, plan),
+    ...warnOfPreflightStops(configurations, plan, pcs),
     ...warnOfMissingScripts(nodes, plan),
     ...warnOfChecksThatNeedPeer(nodes, plan),
     ...warnOfNodesWithoutFacts(configurations),

@@ -124,7 +124,7 @@ function translateConfigurations(
       ...omitElectionAdviceWithoutEffect([...diagnostics, ...planMessages], cluster.value, options.companion),
       ...warnOfWeakWeights(plan, cluster.value, elections, toPacemakerElection),
       ...reportChecksThatFailOnStandby(elections, toPacemakerElection, plan, cluster.value),
-      ...warnOfObstacles(readings, sources, plan),
+      ...warnOfObstacles(readings, sources, plan, options),
     ];
     const messages = maskCommandsInMessages(
       mergeDuplicateKeepalivedProblems(sortAndDeduplicateDiagnostics(all)),
@@ -156,7 +156,7 @@ function addAcceptedRisks(
   accepted: readonly AcceptedMessage[] | undefined,
 ): Pick<Translation, 'plan' | 'diagnostics'> {
   if (!accepted) return { plan, diagnostics };
-  const all = [...warnOfRisks(listRisks(plan)), ...warnOfUnreadScripts(plan), ...warnOfRisksOfNodes()];
+  const all = [...warnOfRisks(listRisks(plan)), ...warnOfUnreadScripts(plan), ...warnOfRisksOfNodes(plan)];
   const entries = findAcceptedWarnings(all, accepted);
   const risks = all.filter((risk) => entries.has(risk));
   return { plan: addWarningsToPlan(plan, risks, accepted), diagnostics: [...diagnostics, ...risks] };

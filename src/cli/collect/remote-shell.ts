@@ -35,7 +35,10 @@ export class ConnectionError extends Error {
       return { detail, help: 'run kp2pcm in a terminal, or log in as root or with sudo without a password' };
     if (/\bsudo(?:ers)?\b/.test(this.output))
       return { detail, help: 'log in as root, or with an account that may run bash with sudo: USER@HOST' };
-    return { detail, help: `check that this command works: ssh -o RemoteCommand=none ${destination} bash --version` };
+    return {
+      detail,
+      help: `check that this command works: ssh -o RemoteCommand=none ${destination} bash --version`,
+    };
   }
 }
 

@@ -1,4 +1,4 @@
-import { nodeRiskFindings } from '../../diagnostics/risk-findings.ts';
+import { nodeRiskFindings } from '../../keepalived/node-risk-findings.ts';
 import type { Plan } from '../../plan/plan.ts';
 import { findWarnings } from '../../plan/warnings.ts';
 import { forbidsMigration, getCodeOfRisk, listRisks } from '../report/gain-and-cost/risks.ts';
@@ -23,7 +23,7 @@ export function declareRisks(plan: Plan): DeclaredRisks | null {
     ...listRisks(plan).filter(forbidsMigration).map(getCodeOfRisk),
     ...findWarnings(plan, ...Object.values(nodeRiskFindings).map(({ code }) => code)).map(({ code }) => code),
   ]);
-  for (const code of open) accepted.delete(code);
+  for (const risk of listOpenRisks(plan).filter(forbidsMigration)) accepted.delete(getCodeOfRisk(risk));
   if (open.length + accepted.size === 0) return null;
   return {
     lines: open.flatMap((code) => wrapAfterLabel(code.padEnd(labelWidth), describeOpenRisk(plan, code))),

@@ -59,8 +59,8 @@ exec_on_node_with_stdin() { # INPUT-FILE NODE COMMAND...
 
 # With LogLevel=ERROR, ssh reports why it cannot log in, but not that an open connection has timed out.
 start_shell_on_node() { # NODE
-  local status=0
-  no_proxy=$original_no_proxy $KP_SSH "$1" bash --norc -s || status=$?
+  local status=0 no_proxy=$original_no_proxy
+  $KP_SSH "$1" bash --norc -s || status=$?
   if [[ $status == 255 && $KP_SSH == *LogLevel=ERROR* ]]; then echo "The ssh connection to $1 has failed." >&2; fi
   return "$status"
 }

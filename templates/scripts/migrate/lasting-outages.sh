@@ -60,7 +60,8 @@ node_report_unit_overrides() { # UNIT " MANAGED-SERVICE... " RUNS-SCRIPTS ["BALA
   done < <(awk '/^# \/.*\.(service|conf)$/ { packaged = $2 ~ /^\/(usr\/)?lib\// } !packaged || /^EnvironmentFile=/' <<<"$text")
   if [[ $3 == no ]]; then return 0; fi
   # A variable that the unit itself uses has options of Keepalived, as DAEMON_ARGS does.
-  value=$(sed -nE 's/^(\w+)=.*/\1/p' <<<"$variables" | while read -r word; do
+  # A word without a value may be the last line of a key in Base64.
+  value=$(sed -nE 's/^(\w+)=[^=].*/\1/p' <<<"$variables" | while read -r word; do
     [[ $word == @(DAEMON_ARGS|KEEPALIVED_OPTIONS) ]] || grep -qE "^ExecStart=.*[$][{]?$word\b" <<<"$text" ||
       grep -qsE "^(export +)?$word=" /etc/kp2pcm/environment || echo "$word"
   done | xargs)

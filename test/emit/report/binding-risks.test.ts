@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { writeScriptCommand } from '../../../src/cli/rehearse/generated-scripts.ts';
 import { explainPrintedScript } from '../../../src/cli/translate/script-instructions.ts';
-import { nodeRiskFindings } from '../../../src/diagnostics/risk-findings.ts';
 import {
   formatVerdictAndNextStep,
   listCodesThatStopMigration,
 } from '../../../src/emit/report/gain-and-cost/verdict.ts';
+import { nodeRiskFindings } from '../../../src/keepalived/node-risk-findings.ts';
 import type { TranslateOptions } from '../../../src/plan/translate-options.ts';
 import { getScriptPart } from '../../../templates/scripts/index.ts';
 import { parseCompanion } from '../../companion/companion-of.ts';

@@ -1,4 +1,5 @@
 import type { WarningEffect } from '../../../../grammar/source/diagnostic.ts';
+import { nodeRiskFindings } from '../../../keepalived/node-risk-findings.ts';
 import type { RiskKind } from './risk-kinds.ts';
 
 interface GraveWarning {
@@ -29,6 +30,20 @@ export const graveWarnings: readonly GraveWarning[] = [
     isQuoted: true,
     text: 'migrate.sh needs systemd, pcs 0.10.8 or later, and a Corosync of its own.',
   },
+  {
+    code: 'KP695',
+    kind: 'refused-by-preflight',
+    isNew: true,
+    text: 'migrate.sh stops before any change, because of something that kp2pcm collect has found on a node.',
+  },
+  ...Object.values(nodeRiskFindings).map(
+    ({ code, title }): GraveWarning => ({
+      code,
+      kind: 'refused-by-preflight',
+      isNew: true,
+      text: `migrate.sh stops if ${title}.`,
+    }),
+  ),
   {
     code: 'KP690',
     kind: 'managed-by-tool',

@@ -25,6 +25,7 @@ export const riskKinds = {
     phrase: 'a product or a container owns Keepalived',
   },
   'unsupported-system': { stake: 'migration', harm: 'certain', phrase: 'the system is not supported' },
+  'refused-by-preflight': { stake: 'migration', harm: 'certain', phrase: 'preflight will refuse the nodes' },
   'failover-lost': { stake: 'failover', harm: 'certain', phrase: 'a failover is lost' },
   'return-lost': { stake: 'placement', harm: 'certain', phrase: 'a node no longer returns by itself' },
   'data-at-risk': { stake: 'data', harm: 'certain', phrase: 'data is at risk' },

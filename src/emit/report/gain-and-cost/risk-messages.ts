@@ -1,5 +1,6 @@
 import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.ts';
-import { nodeRiskFindings, riskFindings } from '../../../diagnostics/risk-findings.ts';
+import { riskFindings } from '../../../diagnostics/risk-findings.ts';
+import { nodeRiskFindings } from '../../../keepalived/node-risk-findings.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
@@ -15,9 +16,11 @@ export function warnOfRisks(risks: readonly Risk[]): Diagnostic[] {
   );
 }
 
-/** Returns a warning for each risk that only preflight can find, so that kp2pcm.yaml can accept it. */
-export function warnOfRisksOfNodes(): Diagnostic[] {
-  return Object.values(nodeRiskFindings).map((finding) => report(finding, { summary: finding.title }));
+/** Returns a warning for each risk of a node that the facts do not show, so that kp2pcm.yaml can accept it. */
+export function warnOfRisksOfNodes(plan: Plan): Diagnostic[] {
+  return Object.values(nodeRiskFindings)
+    .filter(({ code }) => findWarnings(plan, code).length === 0)
+    .map((finding) => report(finding, { summary: finding.title }));
 }
 
 const listUnreadScripts = (plan: Plan): string[] => (plan.unreadScripts ?? []).map(createCommandMasker(plan));

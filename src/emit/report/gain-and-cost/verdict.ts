@@ -66,9 +66,13 @@ export function listOpenRisks(plan: Plan): Risk[] {
   return listRisks(plan).filter(isOpen);
 }
 
-/** Lists the codes of the open risks that forbid the migration. */
+/**
+ * Lists the codes of the open risks that forbid the migration. Those that preflight checks itself are left out, so that
+ * the same script runs once the node is fixed.
+ */
 export function listCodesThatStopMigration(plan: Plan): string[] {
-  return [...new Set(listOpenRisks(plan).filter(forbidsMigration).map(getCodeOfRisk))];
+  const risks = listOpenRisks(plan).filter(({ kind }) => kind !== 'refused-by-preflight');
+  return [...new Set(risks.filter(forbidsMigration).map(getCodeOfRisk))];
 }
 
 /** Returns one line that says what stops migrate.sh, or no line if nothing does. */

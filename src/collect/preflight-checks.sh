@@ -1,0 +1,75 @@
+# shellcheck shell=bash
+# `kp2pcm collect` runs the checks of preflight that only read, and that need neither a plan nor another node.
+# preflight-checks.ts adds the `node_…` functions of templates/scripts that this file calls.
+# shellcheck disable=SC2034 # Those functions use the variables.
+this_node=node original_no_proxy=${no_proxy-}
+
+# Turns each line `problem TEXT` into `stop KIND SUBJECT TEXT`. The kind of a risk is its code.
+print_stops() { # KIND [SUBJECT]
+  local word text
+  while read -r word text; do
+    if [[ $word == problem ]]; then echo "stop $1 ${2:--} $text"; fi
+    # The text of KP773 ends with the unit.
+    if [[ $word == risk && $text == KP773* ]]; then echo "stop KP773 ${text##* } ${text#* }"; fi
+    if [[ $word == risk && $text != KP773* ]]; then echo "stop ${text%% *} - ${text#* }"; fi
+  done
+}
+
+# Fails on a migrated node, because an update skips most of these checks.
+check_host() {
+  local key value name='' members=''
+  local -A fact=()
+  while read -r key value; do fact[$key]+=${fact[$key]:+ }$value; done < <(node_print_facts keepalived.service)
+  if [[ ${fact["cluster-runs"]} == active && ${fact[UnitFileState]} == @(masked|disabled) && ${fact[ActiveState]} != active ]]; then
+    return 1
+  fi
+  echo checked
+  # migrate.sh replaces the cluster that Debian's package creates.
+  if [[ "${fact[cluster]} ${fact[address]}${fact[resource]}" != 'debian 127.0.0.1' ]]; then name=${fact[cluster]}; fi
+  if [[ -n $name ]]; then members=" $this_node " && echo "cluster $name"; fi
+  if command -v pcs >/dev/null; then node_check_releases 0 portable releases; fi
+  # The id of a process would change the facts at each restart.
+  node_print_why_host_cannot_be_migrated keepalived.service "$members" | sed -E 's/, process [0-9]+,//' | print_stops setup
+  node_check_host | print_stops host
+  node_check_host "$HOSTNAME" | grep -F " $HOSTNAME " | print_stops name "$HOSTNAME"
+  node_report_expired_account | print_stops account
+  node_report_lasting_outages keepalived.service ' ' yes | print_stops host
+  # The plan decides the timeout.
+  node_check_watchdog /dev/watchdog 0 | grep -v 'the plan has 0 s' | print_stops watchdog /dev/watchdog
+  if [[ -n ${fact[starter]} ]]; then
+    echo "stop host - systemd starts keepalived.service with ${fact[starter]} too. Remove that: systemctl edit --full ${fact[starter]}"
+  fi
+  if [[ -n $name && ${fact[UnitFileState]} == enabled && ${fact["cluster-boot"]} != enabled ]]; then
+    echo "stop KP777 - Keepalived starts at boot, but the cluster does not. Run there: pcs cluster enable"
+  fi
+  if [[ ! -x /usr/sbin/keepalived ]]; then
+    echo "stop checker - the health checker needs /usr/sbin/keepalived. Make that path a link to your Keepalived."
+  fi
+  ip -o address show scope global dynamic | grep -vwE 'temporary|deprecated' | while read -r _ _ _ value _; do
+    echo "stop KP771 ${value%/*} Corosync would use the dynamic address ${value%/*}. Make it static. If the DHCP server" \
+      "or your cloud reserves it, accept this risk."
+  done
+}
+
+check_vip() { # ADDRESS
+  if [[ -z $(ip -o address show dev lo to "$1") ]]; then return 0; fi
+  echo "stop vip $1 $1 is on lo, and the cutover would remove it. If that node is also a real server of LVS, kp2pcm" \
+    "cannot migrate it. Otherwise delete the address from lo."
+}
+
+check_file() { # USER GROUP run|read FILE [must-be-safe]
+  node_verify_user_can_run_or_read_file "${@:1:4}" | print_stops file "$4"
+  if [[ -n $5 ]]; then node_check_script_security "$1" "$2" "$4" | print_stops file "$4"; fi
+}
+
+# The translation reads the scripts itself.
+node_report_lines_that_name_keepalived() { :; }
+
+# report_systemd_unit_problem calls `problem`.
+problem() { echo "problem ${*#this node: }"; }
+
+check_unit() { # UNIT
+  local key unit more
+  read -r key unit more < <(node_list_systemd_unit_problems "$1")
+  if [[ $key == @(missing|alias|empty) ]]; then report_systemd_unit_problem 'this node' "$key" "$unit" "$more" | print_stops unit "$1"; fi
+}
