@@ -29,7 +29,7 @@ firewall-cmd() { false; }
 ufw() { false; }
 export -f systemctl firewall-cmd ufw
 on() { ip netns exec "$1" bash -c 'mount --bind "/run/of-$0" /run && eval "$*"' "$@"; }
-ssh() { on "\${2#admin@}" "\${@:4}"; } # -t LOGIN sudo COMMAND
+ssh() { on "\${4#admin@}" "\${@:6}"; } # -o OPTION -t LOGIN sudo COMMAND
 `;
 
 const fullScript = `${parts.join('\n').replaceAll('/etc/[a-z/]*', '/run/')}
@@ -75,7 +75,7 @@ describe.skipIf(!canRun)('the probe of the ports', () => {
     const boot = `for name in lb1 lb2 witness; do on $name "nft 'flush ruleset; include \\"/run/nftables.conf\\"'"; done`;
     expect(
       runOnMachines(`${load('lb1', closed)}; ${load('lb2', closed)}; ${load('witness', ofRhel)}
-        KP_LOGINS='lb2 ssh -t admin@lb2 sudo'
+        KP_LOGINS='lb2 ssh -o RemoteCommand=none -t admin@lb2 sudo'
         probe; apply; ${boot}; probe; on witness nft list ruleset | grep dport | xargs -L 1 | sort`),
     ).toEqual([
       '!! lb1: lb2 cannot reach TCP port 2224 and UDP port 5405 and UDP port 5406 here.',
@@ -83,7 +83,7 @@ describe.skipIf(!canRun)('the probe of the ports', () => {
       '!! witness: lb1 lb2 cannot reach TCP port 2224 and TCP port 5403 here.',
       '!! To open the ports for the nodes only, run this on your workstation:',
       expect.stringMatching(/^ssh -o RemoteCommand=none -t lb1 sudo "sh -c .* tee -a .* &&$/),
-      expect.stringMatching(/^ssh -t admin@lb2 sudo .* &&$/),
+      expect.stringMatching(/^ssh -o RemoteCommand=none -t admin@lb2 sudo .* &&$/),
       expect.stringMatching(/^ssh -o RemoteCommand=none -t witness sudo /),
       'open',
       ...['ip saddr { 192.0.2.1, 192.0.2.2 }', 'ip6 saddr { 2001:db8::1, 2001:db8::2 }'].flatMap((nodes) =>
