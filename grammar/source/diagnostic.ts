@@ -123,6 +123,16 @@ export interface Diagnostic {
   readonly isMinor?: true;
   readonly effect?: WarningEffect;
   readonly controls?: ControlPlaces;
+  /** The word or script that the message is about. It is set only where other code must know it. */
+  readonly subject?: string;
+  /** True if an error is about a whole vrrp_instance, so that an error about one of its words says more. */
+  readonly isAboutWholeInstance?: true;
+  /** The remedy for MIGRATION.md, which has only one line for it. It is set only if `help` is longer. */
+  readonly briefHelp?: string;
+  /** True if `help` advises accepting the warning. It is left out once the user has done that. */
+  readonly advisesAcceptance?: true;
+  /** True if kp2pcm.yaml accepts this warning, which has therefore become a note. */
+  readonly isAccepted?: true;
 }
 
 /** A result together with the messages that arose while computing it. The value is present even after errors. */
@@ -143,6 +153,10 @@ export interface ReportDetails {
   readonly isMinor?: boolean;
   readonly effect?: WarningEffect | undefined;
   readonly controls?: ControlPlaces;
+  readonly subject?: string | undefined;
+  readonly isAboutWholeInstance?: boolean;
+  readonly briefHelp?: string;
+  readonly advisesAcceptance?: boolean;
   readonly at?: Span | undefined;
   readonly notes?: readonly Note[] | undefined;
   readonly help?: string | undefined;
@@ -172,6 +186,10 @@ export function report(finding: Finding, details: ReportDetails): Diagnostic {
     ...(details.isMinor && { isMinor: true }),
     ...(details.effect && { effect: details.effect }),
     ...(details.controls && { controls: details.controls }),
+    ...(details.subject !== undefined && { subject: details.subject }),
+    ...(details.isAboutWholeInstance && { isAboutWholeInstance: true }),
+    ...(details.briefHelp !== undefined && { briefHelp: details.briefHelp }),
+    ...(details.advisesAcceptance && { advisesAcceptance: true }),
   };
 }
 

@@ -4,11 +4,6 @@ import { maskEstimatedTimes } from './earlier-wordings/estimated-times.ts';
 import { laterCodes, listWordingsOfWarning } from './earlier-wordings/index.ts';
 import { companionFindings } from './findings.ts';
 
-const acceptedPrefix = 'accepted: ';
-
-export const isAccepted = ({ notes }: Diagnostic): boolean =>
-  notes.some(({ text }) => text.startsWith(acceptedPrefix));
-
 /**
  * Turns each warning that is listed under `accepted` in kp2pcm.yaml into a note with the user's reason. Also reports
  * `accepted` entries that match no warning.
@@ -21,11 +16,10 @@ export function turnAcceptedWarningsIntoNotes(
   const updatedDiagnostics = diagnostics.map((diagnostic): Diagnostic => {
     const entry = entries.get(diagnostic);
     if (!entry) return diagnostic;
-    const note = { text: acceptedPrefix + entry.reason, at: entry.message.at };
-    // The advice to accept the warning has been followed.
-    const { help, ...withoutHelp } = diagnostic;
-    const kept = help?.includes('accepted: [') ? withoutHelp : diagnostic;
-    return { ...kept, severity: 'note', notes: [...diagnostic.notes, note] };
+    const note = { text: `accepted: ${entry.reason}`, at: entry.message.at };
+    const { help: _, ...withoutHelp } = diagnostic;
+    const kept = diagnostic.advisesAcceptance ? withoutHelp : diagnostic;
+    return { ...kept, severity: 'note', isAccepted: true, notes: [...diagnostic.notes, note] };
   });
   const unusedEntries = accepted.filter((entry) => selectWarningsOfEntry(entry, diagnostics).length === 0);
   return [...updatedDiagnostics, ...unusedEntries.map(reportUnusedEntryInAcceptedWarnings)];

@@ -81,6 +81,7 @@ function checkVirtualRouterId(instance: VrrpInstance): Diagnostic | [] {
     return [];
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no valid virtual_router_id`,
+    isAboutWholeInstance: true,
     detail: 'Keepalived exits. The nodes of an instance need this ID to find each other.',
     at: findPositionOfKeywordValue(instance, 'virtual_router_id'),
     help: 'give it a virtual_router_id from 1 to 255, the same on every node',
@@ -157,6 +158,7 @@ function checkInstanceInterface(
       : 'Keepalived exits: only a unicast instance with unicast_src_ip can run without an interface.';
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no interface${interfaceLine ? ' that it can run on' : ''}`,
+    isAboutWholeInstance: true,
     detail,
     at: findPositionOfKeywordValue(instance, 'interface'),
     help: interfaceLine ? 'give the name of a network interface' : 'add: interface NAME',
@@ -184,6 +186,7 @@ function checkInstanceHasRequiredVip(instance: VrrpInstance, release: Release): 
   if (featureThatNeedsVip === undefined) return [];
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has no address in virtual_ipaddress`,
+    isAboutWholeInstance: true,
     detail: `Keepalived exits: ${featureThatNeedsVip} needs at least one address there.`,
     at: instance.directive.directive.span,
     help: 'add an address there; virtual_ipaddress_excluded is not enough',
@@ -199,6 +202,7 @@ function checkUnicastInStrictMode(instance: VrrpInstance, release: Release): Dia
   if (!peer || !instance.strict.value || checksTooEarly || instance.interface.value === undefined) return [];
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} uses strict mode and has unicast peers`,
+    isAboutWholeInstance: true,
     detail: `Keepalived exits: in ${release}, strict mode does not allow unicast. Only the releases 2.2.5 to 2.3 accept it.`,
     at: peer.from.directive.span,
     help: 'remove strict_mode, or the peers',
@@ -244,6 +248,7 @@ function reportDuplicateRouterId(instance: VrrpInstance, twin: VrrpInstance): Di
     instance.state.value !== twin.state.value || instance.priority.value !== twin.priority.value;
   return report(keepalivedFindings.fatalValue, {
     summary: `vrrp_instance ${instance.name} has the same virtual_router_id and ${isUnicast ? 'peer' : 'interface'} as ${twin.name}`,
+    isAboutWholeInstance: true,
     detail: isUnicast
       ? 'Keepalived exits: two instances with the same source and peer need different virtual router IDs.'
       : 'Keepalived exits: two instances of the same address family on one interface need different virtual router IDs.',
@@ -272,6 +277,7 @@ export function reportVrrpProcessNotStarting(
   );
   return report(keepalivedFindings.vrrpNotStarted, {
     summary: `vrrp_instance ${first.name} is inside another block, according to the braces`,
+    isAboutWholeInstance: true,
     detail: 'Keepalived does not start its VRRP process: no instance of this file runs.',
     at: findMissingClosingBraces(ast.statements)[0]?.before.span ?? first.directive.directive.span,
     notes: open.map(({ span }) => ({ text: 'this block is not closed', at: span })),

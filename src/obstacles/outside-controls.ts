@@ -1,6 +1,6 @@
 // Reports the jobs and unit settings that control Keepalived. describe-controls.sh gives the same remedies on the nodes.
 
-import { type Diagnostic, report } from '../../grammar/source/diagnostic.ts';
+import { type Diagnostic, type ReportDetails, report } from '../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../collections/group-by-key.ts';
 import type { NodeConfiguration } from '../keepalived/node-configuration.ts';
 import type { KeepalivedControl } from '../keepalived/node-facts.ts';
@@ -68,10 +68,15 @@ const lastSteps = 'Try that with Keepalived, and collect again';
 const plannedWork =
   'A job for planned work needs no check: accept this warning, and let the job run `pcs node standby` and `pcs node unstandby` from the cutover on';
 
-function adviseCheckOfUnit(unit: string, nextSteps: string): string {
+function adviseCheckOfUnit(
+  unit: string,
+  nextSteps: string,
+  condition = '',
+): Pick<ReportDetails, 'help' | 'briefHelp'> {
   const script = `script "/usr/bin/systemctl is-active --quiet ${unit}"`;
   const name = `chk_${unit.replace(/[^A-Za-z0-9]/g, '_')}`;
-  return `let each instance track a check without a weight, such as ${script}. ${nextSteps}
+  const briefHelp = `${condition}let each instance track a check without a weight, such as ${script}. ${nextSteps}`;
+  const help = `${briefHelp}
 
 vrrp_script ${name} {
   ${script}
@@ -79,6 +84,7 @@ vrrp_script ${name} {
 track_script { # in each vrrp_instance
   ${name}
 }`;
+  return { help, briefHelp };
 }
 
 function warnOfControl(
@@ -94,7 +100,7 @@ function warnOfControl(
       summary: `a job stops Keepalived in ${file}`,
       detail,
       controls,
-      help: adviseCheckOfUnit(
+      ...adviseCheckOfUnit(
         subject,
         `It must test the same as the job. Then remove the job. ${lastSteps}. ${plannedWork}`,
       ),
@@ -104,13 +110,13 @@ function warnOfControl(
       summary: `systemd stops Keepalived together with ${subject}`,
       detail,
       controls: controls.map((place) => `${place}=${subject}`),
-      help: adviseCheckOfUnit(subject, lastSteps),
+      ...adviseCheckOfUnit(subject, lastSteps),
     });
   if (kind === 'requires')
     return report(obstacleFindings.stoppedOnRequest, {
       summary: `systemd stops Keepalived together with ${subject}, but not at a crash`,
       detail: `Only a requested stop or restart moves the VIPs today. With Pacemaker, it moves none. ${places}`,
-      help: `only if the VIPs need this service, ${adviseCheckOfUnit(subject, 'Otherwise accept this warning')}`,
+      ...adviseCheckOfUnit(subject, 'Otherwise accept this warning', 'only if the VIPs need this service, '),
     });
   if (hasStandby && (kind === 'restart' || kind === 'revives'))
     return report(obstacleFindings.returnIsLost, {

@@ -126,12 +126,12 @@ const deviceWords = ['--quorum-device', thirdMachine];
 const deviceOptions: TranslateOptions = { quorumDevice: thirdMachine };
 
 function proposeQuorum(plan: Plan): Candidate[] {
-  const labels = listOptionsAgainstSplitBrain(plan).map(({ label }) => label);
+  const names = listOptionsAgainstSplitBrain(plan).map(({ option }) => option?.[0]);
   const hasEffect = (advised: Plan) => listNewAbilities(advised).some(({ kind }) => kind === 'quorum');
   const need = 'protection from split brain';
-  if (labels.includes('--quorum stop'))
+  if (names.includes('--quorum'))
     return [{ words: ['--quorum', 'stop'], options: { quorum: 'stop' }, need, hasEffect }];
-  return labels.includes('--quorum-device')
+  return names.includes('--quorum-device')
     ? [{ words: deviceWords, options: deviceOptions, need, hasEffect }]
     : [];
 }

@@ -12,9 +12,17 @@ export interface ProtectionChoice {
 /**
  * Lists the choices of a cluster with so many nodes. An odd number of nodes cannot have a quorum device.
  * @param hasReplicatedData If true, the table does not say how to decide against fencing.
+ * @param hasDataBeyondFencing True if there is data that fencing does not protect.
  */
-export function listProtectionChoices(nodeCount: number, hasReplicatedData = false): ProtectionChoice[] {
+export function listProtectionChoices(
+  nodeCount: number,
+  hasReplicatedData = false,
+  hasDataBeyondFencing = false,
+): ProtectionChoice[] {
   const isPair = nodeCount <= 2;
+  const protects = hasDataBeyondFencing
+    ? 'VIPs, and only the data that the cluster itself moves'
+    : 'VIPs and data';
   const quorumDevice: ProtectionChoice = {
     name: 'quorum device',
     how: '--quorum-device HOST',
@@ -33,13 +41,13 @@ export function listProtectionChoices(nodeCount: number, hasReplicatedData = fal
       name: 'watchdog',
       how: '--fencing watchdog',
       needs: isPair ? 'a watchdog and a quorum device' : 'a watchdog on each node',
-      protects: 'VIPs and data',
+      protects,
     },
     {
       name: 'fencing device',
       how: 'kp2pcm.yaml',
       needs: 'IPMI, a hypervisor or a cloud',
-      protects: 'VIPs and data',
+      protects,
     },
   ];
 }

@@ -54,10 +54,9 @@ function listPlaces(items: readonly { readonly at?: Span }[]): Place[] {
   return items.flatMap(({ at }) => (at ? toSourcePosition(at) : []));
 }
 
-function describeRemedy({ help, suggestion }: Diagnostic): string | undefined {
+function describeRemedy({ help, briefHelp, suggestion }: Diagnostic): string | undefined {
   const correction = suggestion?.text.trim() ?? '';
-  // The report has one line for a remedy. An example after an empty line is only for the terminal.
-  return help?.split('\n\n')[0] ?? (correction === '' ? undefined : `write ${correction}`);
+  return briefHelp ?? help ?? (correction === '' ? undefined : `write ${correction}`);
 }
 
 /** Returns the warnings with one of the codes, whether they are accepted or not. */

@@ -30,7 +30,7 @@ describe('a service of kp2pcm.yaml', () => {
     async (meta) => {
       const plan = await planService(`agent: "systemd:web", meta: {${meta}}`);
       expect(judgePlan(plan)).toMatchObject({ level: 'check-first', risks: [{ code: 'KP715' }] });
-      expect(reportUnacceptedRisks(plan)).toEqual([]);
+      expect(reportUnacceptedRisks(plan, [])).toEqual([]);
     },
   );
 

@@ -1,5 +1,6 @@
 // Each test applies the advice of a message. That message must then be gone, and no other warning may take its place.
 import { describe, expect, it } from 'vitest';
+import { turnAcceptedWarningsIntoNotes } from '../../src/companion/accepted.ts';
 import { reportUnacceptedRisks } from '../../src/emit/report/gain-and-cost/risk-messages.ts';
 import { getResourceLookupTables } from '../../src/plan/contents.ts';
 import type { TranslateOptions } from '../../src/plan/translate-options.ts';
@@ -170,7 +171,11 @@ it.each(advice)('the advice of %s helps: %s', (code, words, given, edit) => {
 });
 
 it('the entry that is advised for an unread script accepts no later script', () => {
-  const listRisks = (given: Pair) => reportUnacceptedRisks(translatePair(given).plan);
+  const listRisks = (given: Pair) => {
+    const { plan, diagnostics } = translatePair(given);
+    const accepted = given.options?.companion?.accepted ?? [];
+    return reportUnacceptedRisks(plan, turnAcceptedWarningsIntoNotes(diagnostics, accepted));
+  };
   const given = buildPair({ lines: 'notify_master /opt/page' });
   const help = listRisks(given).at(-1)?.help ?? '';
   expect(listRisks(copyEntries(given, help))).toEqual([]);

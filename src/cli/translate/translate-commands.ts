@@ -1,7 +1,6 @@
 import { join, resolve } from 'node:path';
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import { reportUnmaskedSecrets } from '../../collect/unmasked-secrets.ts';
-import { isAccepted } from '../../companion/accepted.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import { type ComparedArtefact, diffArtefacts, differOnlyInMode } from '../../diff/compare-plans.ts';
 import { emitArtefacts } from '../../emit/artefacts.ts';
@@ -77,7 +76,7 @@ export async function runTranslateCommand(originalSession: Session): Promise<Com
   const { diagnostics: format = 'human', strict, failOn } = originalSession.options;
   if (format === 'json' || format === 'sarif' || strict || failOn === 'note') return result;
   const isShown = (message: Diagnostic): boolean =>
-    message.isMinor ? failOn === message.severity : format === 'human' || !isAccepted(message);
+    message.isMinor ? failOn === message.severity : format === 'human' || !message.isAccepted;
   return { ...result, diagnostics: result.diagnostics?.filter(isShown) ?? [] };
 }
 
@@ -149,7 +148,7 @@ async function translateFilesThenPrintOrWriteResult(
   const { strict, failOnRisk, check } = session.options;
   const strictModeWarnings =
     strict && result.exitCode === exitCodes.done ? reportInexactTranslation(plan) : [];
-  const risks = failOnRisk ? reportUnacceptedRisks(plan) : [];
+  const risks = failOnRisk ? reportUnacceptedRisks(plan, diagnostics) : [];
   // --check usually runs in a repository.
   const secrets = check ? reportUnmaskedSecrets(translated.input, describeTranslation, pathOf) : [];
   return {

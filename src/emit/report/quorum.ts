@@ -100,9 +100,14 @@ export function summarizePartition(plan: Plan): string {
 }
 
 /** Returns the rows of the table that lists the choices against split brain, and marks those of this plan. */
-export function listProtectionTableRows(cluster: QuorumSettings, nodeCount: number, isReplicated: boolean) {
+export function listProtectionTableRows(
+  cluster: QuorumSettings,
+  nodeCount: number,
+  isReplicated: boolean,
+  isBeyondFencing: boolean,
+) {
   const chosen = listChosenProtections(cluster);
-  return listProtectionChoices(nodeCount, isReplicated).map((choice) => ({
+  return listProtectionChoices(nodeCount, isReplicated, isBeyondFencing).map((choice) => ({
     ...choice,
     how: choice.how.startsWith('--') ? `\`${choice.how}\`` : choice.how,
     isChosen: chosen.includes(choice.name),

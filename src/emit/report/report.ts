@@ -339,12 +339,7 @@ function buildQuorumAndFencingSection(plan: Plan, verdict: ReturnType<typeof bui
         !plan.databases &&
         verdict.checkOfPrimary === '',
     },
-    protections: listProtectionTableRows(cluster, nodes.length, isReplicated).map((row) => ({
-      ...row,
-      protects: isBeyondFencing
-        ? row.protects.replace(' and data', ', and only the data that the cluster itself moves')
-        : row.protects,
-    })),
+    protections: listProtectionTableRows(cluster, nodes.length, isReplicated, isBeyondFencing),
     fencingOff: cluster.fencing === 'none',
     movesData: movesData(plan),
     watchdog: cluster.watchdog ?? null,

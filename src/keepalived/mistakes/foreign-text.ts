@@ -152,6 +152,7 @@ function reportSingleQuotedValue({ kind, spec, directive }: BoundDirective): Dia
   const at = found?.at ?? words[first]?.span ?? directive.span;
   return report(mistakeFindings.singleQuotes, {
     summary: `the single quotes are part of the value: ${found?.text ?? words[first]?.value}`,
+    subject: found?.text,
     detail: 'Keepalived removes single quotes only inside the command of a script.',
     at,
     help: 'write double quotes, or none',

@@ -44,6 +44,7 @@ function checkInterfaceName(instance: VrrpInstance): Diagnostic | [] {
     summary:
       `${name} is ` +
       `${isAddress ? 'an address, not the name of an interface' : alias === undefined ? 'not the name of an interface' : 'an alias, not an interface'}`,
+    subject: name,
     detail: 'Keepalived exits: `Non-existent interface specified in configuration`.',
     at: getArgumentPosition(line),
     help: hasStrayPunctuation ? 'give the name of a network interface' : help,

@@ -158,6 +158,7 @@ export function reportBlockThatEndsTooEarly(
   const isList = body !== 'block';
   return report(keepalivedFindings.blockClosesParent, {
     summary: `the block ${isList ? 'after' : 'of the unknown keyword'} '${word}' ends ${path} early`,
+    subject: word,
     detail: isList
       ? `In ${path} Keepalived reads each line as an entry, also '${word}' and the content of its block. ` +
         `It treats the } of this block as the end of ${path}. ` +
@@ -234,6 +235,7 @@ export function reportUnknownKeyword(unknown: UnknownWord): Diagnostic {
   const after = explainThatMigrationOmitsHealthCheck(correction.suggestion?.text ?? word.value);
   return report(keepalivedFindings.unknownKeyword, {
     summary: `${after ? 'a check has no effect: ' : ''}unknown keyword '${word.value}' ${where}`,
+    subject: word.value,
     detail: describeUnknownKeywordEffect(release),
     after,
     at: word.span,
@@ -323,6 +325,7 @@ function reportKeywordOfOtherRelease(
   const remedy = name !== undefined ? [`write '${name}'`] : isOnlyNew ? [] : ['delete the line'];
   return report(keepalivedFindings.keywordOfOtherRelease, {
     summary: `keepalived ${release} does not know '${word.value}'${where}: it ${name === undefined ? when : `is called '${name}' there`}`,
+    subject: word.value,
     detail:
       name === undefined
         ? describeUnknownKeywordEffect(release)

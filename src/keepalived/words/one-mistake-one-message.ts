@@ -247,7 +247,7 @@ function findBetterMessageForSameMistake(
   );
   const errors = overlappingMessages.filter((other) => fatalCodes.has(other.code));
   // If several errors point to the same word, prefer a specific one to a general one about the whole vrrp_instance.
-  const error = errors.find(({ summary }) => !summary.startsWith('vrrp_instance ')) ?? errors[0];
+  const error = errors.find(({ isAboutWholeInstance }) => !isAboutWholeInstance) ?? errors[0];
   if (fatalCodes.has(code)) return error === diagnostic ? undefined : error;
   // If several messages reject the same keyword, keep only one. Prefer the message that says "this Keepalived release
   // does not know the keyword".
@@ -268,7 +268,9 @@ function findBetterMessageForSameMistake(
     (other) => other !== diagnostic && explanatoryCodes.has(other.code),
   );
   if (explanation?.code === mergeConflictCode)
-    return isAboutGitConflictMarker(diagnostic) || code === overriddenLineCode ? explanation : undefined;
+    return isAboutGitConflictMarker(diagnostic, explanation) || code === overriddenLineCode
+      ? explanation
+      : undefined;
   if (!rejectionCodes.has(code)) return undefined;
   return (
     explanation ??
@@ -277,17 +279,21 @@ function findBetterMessageForSameMistake(
 }
 
 /**
- * True if both messages are about the same word of keepalived.conf, such as 'track_file'. The function compares the
- * quoted word in their summaries. Comparing positions is not enough, because all words from one `$NAME` variable have
- * the same position.
+ * True if both messages are about the same word of keepalived.conf, such as 'track_file'. Comparing positions is not
+ * enough, because all words from one `$NAME` variable have the same position.
  */
-function areMessagesAboutSameConfigWord({ summary }: Diagnostic, other: Diagnostic): boolean {
-  const quoted = /'[^']+'/.exec(other.summary)?.[0];
-  return quoted !== undefined && summary.includes(quoted);
+function areMessagesAboutSameConfigWord({ subject }: Diagnostic, other: Diagnostic): boolean {
+  return subject !== undefined && subject === other.subject;
 }
 
-function isAboutGitConflictMarker({ summary, code }: Diagnostic): boolean {
-  return rejectionCodes.has(code) && /[<>=|]{7}/.test(summary);
+/** The message about a merge conflict begins at its first marker, and has a note at each further one. */
+function isAboutGitConflictMarker({ code, at }: Diagnostic, conflict: Diagnostic): boolean {
+  return (
+    rejectionCodes.has(code) &&
+    [conflict, ...conflict.notes].some(
+      (marker) => marker.at?.file === at?.file && marker.at?.line === at?.line,
+    )
+  );
 }
 
 function spansOverlap(one: Span, other: Span): boolean {
@@ -320,13 +326,20 @@ function appendDetailToDiagnostic(diagnostic: Diagnostic, { detail }: Diagnostic
 }
 
 function addExplanationToErrorMessage(error: Diagnostic, explanation: Diagnostic): Diagnostic {
-  const { summary, help, code } = explanation;
+  const { summary, subject, help, code } = explanation;
   if (fatalCodes.has(code) || areMessagesAboutSameConfigWord(error, explanation))
     return copySuggestionIfMissing(error, explanation);
   if (rootCauseCodes.has(code)) {
     const detail = [`${error.summary}.`, error.detail ?? ''].join(' ').trimEnd();
     return copySuggestionIfMissing(
-      { ...error, summary, detail, notes: explanation.notes, ...(help && { help }) },
+      {
+        ...error,
+        summary,
+        detail,
+        notes: explanation.notes,
+        ...(subject && { subject }),
+        ...(help && { help }),
+      },
       explanation,
     );
   }

@@ -224,10 +224,11 @@ export function getAllowedRange({ spec }: BoundDirective): readonly [low: number
  */
 export function readLeadingInteger(text: string, low: number, high: number): ValueParseResult<number> {
   const value = Number(/^[ \t\n\v\f\r]*([+-]?\d+)/.exec(text)?.[1] ?? 0);
-  const problem = parseInteger(text) === undefined ? 'not a whole number' : `outside ${low} to ${high}`;
+  const isWhole = parseInteger(text) !== undefined;
+  const problem = isWhole ? `outside ${low} to ${high}` : 'not a whole number';
   if (value < low || value > high) return { problem };
   // Keepalived silently reads an empty word ("") as 0.
-  return problem === 'not a whole number' && text !== '' ? { problem, instead: value } : { value };
+  return !isWhole && text !== '' ? { problem, instead: value } : { value };
 }
 
 /**

@@ -28,6 +28,7 @@ export function warnOfMissingFencing(context: RuleContext): Diagnostic {
     help: isReplicated
       ? `${choice}; without one, two nodes can promote their copies of the data`
       : `${choice}. Without shared data, accept this warning in kp2pcm.yaml: accepted: [{message: KP303, reason: WHY}]`,
+    advisesAcceptance: !isReplicated,
   });
 }
 

@@ -45,7 +45,7 @@ export function buildGainAndCostSection(plan: Plan) {
   const advice = readAdvice(plan);
   // The verdict already has the advised options, with their command.
   const options = listBestOptions(plan).filter(
-    ({ label }) => !advice?.options.includes(label.replace(/ .*/, '')),
+    ({ option }) => !(option && advice?.options.includes(option[0])),
   );
   const risks = listRisks(plan);
   const openRisks = listOpenRisks(plan);

@@ -6,7 +6,7 @@ import { listProtectionsFromSplitBrain } from '../../../plan/protection.ts';
 import { hasUnmanagedNfsServer } from '../../../plan/unmanaged-nfs-server.ts';
 import { formatDowntime } from '../downtime.ts';
 import { readAdvice } from './advice-text.ts';
-import { type Point, pointIf } from './point.ts';
+import { optionIf, type Point, pointIf } from './point.ts';
 import { hasDataBeyondFencing } from './risks.ts';
 import {
   findCheckOfPrimary,
@@ -24,9 +24,9 @@ export function listBestOptions(plan: Plan): Point[] {
     ...listOptionsAgainstSplitBrain(plan),
     ...listOptionsForFasterMoves(plan),
     // Only the advice has tried whether the services gain anything. Otherwise they are offered among the decisions.
-    ...pointIf(
+    ...optionIf(
       readAdvice(plan)?.options.includes('--manage-services') === true,
-      '--manage-services',
+      ['--manage-services'],
       '`--manage-services` lets Pacemaker run the services that your scripts check or start, and restart them when they fail.',
     ),
   ].slice(0, 2);
@@ -77,23 +77,23 @@ export function listOptionsAgainstSplitBrain(plan: Plan): Point[] {
   if (needsFencingForData(plan)) return [];
   const isUnprotected = listProtectionsFromSplitBrain(plan).length === 0 && !findCheckOfPrimary(plan);
   return [
-    ...pointIf(
+    ...optionIf(
       isUnprotected && nodes.length === 2,
-      '--quorum-device',
+      ['--quorum-device'],
       '`--quorum-device HOST` prevents split brain when the nodes lose contact. It needs a small third machine, which many clusters can share.',
     ),
-    ...pointIf(
+    ...optionIf(
       isUnprotected && nodes.length > 2,
-      '--quorum stop',
+      ['--quorum', 'stop'],
       '`--quorum stop` prevents split brain when the nodes lose contact. The VIPs then need a majority of the nodes.',
     ),
-    ...pointIf(
+    ...optionIf(
       cluster.quorumPolicy === 'stop' &&
         cluster.fencing === 'none' &&
         !cluster.quorumDevice &&
         nodes.length > 2 &&
         nodes.length % 2 === 0,
-      '--quorum-device',
+      ['--quorum-device'],
       '`--quorum-device HOST` keeps the VIPs up when half of the nodes are lost.',
     ),
   ];
@@ -106,9 +106,9 @@ function listOptionsForFasterMoves(plan: Plan): Point[] {
   const [own, fast] = [estimateDowntimeByEvent(plan), estimateDowntimeByEvent(plan, 'fast')];
   if (!own || !fast || profileOf(plan) === 'fast') return [];
   const { keepalivedMs, pacemakerMs } = own.stop;
-  return pointIf(
+  return optionIf(
     pacemakerMs >= Math.max(keepalivedMs, fast.stop.pacemakerMs) + gainThatJustifiesFastProfileMs,
-    '--agents fast',
+    ['--agents', 'fast'],
     `\`--agents fast\` cuts the downtime of a move from ${formatSeconds(pacemakerMs)} to ` +
       `${formatDowntime(fast.stop.pacemakerMs)}. It uses agents of kp2pcm for the VIPs.`,
   );

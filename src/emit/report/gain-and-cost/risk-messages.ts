@@ -2,7 +2,6 @@ import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.t
 import { riskFindings } from '../../../diagnostics/risk-findings.ts';
 import { nodeRiskFindings } from '../../../keepalived/node-risk-findings.ts';
 import type { Plan } from '../../../plan/plan.ts';
-import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { quoteYaml } from '../../escaped-text.ts';
 import { createCommandMasker } from '../../masked-commands.ts';
@@ -26,18 +25,22 @@ export function warnOfRisksOfNodes(plan: Plan): Diagnostic[] {
 const listUnreadScripts = (plan: Plan): string[] => (plan.unreadScripts ?? []).map(createCommandMasker(plan));
 
 const warnOfUnreadScript = (path: string): Diagnostic =>
-  report(riskFindings.unreadScript, { summary: `kp2pcm has not read ${path}` });
+  report(riskFindings.unreadScript, { summary: `kp2pcm has not read ${path}`, subject: path });
 
 export function warnOfUnreadScripts(plan: Plan): Diagnostic[] {
   return listUnreadScripts(plan).map(warnOfUnreadScript);
 }
 
-/** Returns the messages with which `--fail-on-risk` fails. The list is empty if the plan passes. */
-export function reportUnacceptedRisks(plan: Plan): Diagnostic[] {
+/**
+ * Returns the messages with which `--fail-on-risk` fails. The list is empty if the plan passes.
+ * @param diagnostics The messages of the translation that has made the plan.
+ */
+export function reportUnacceptedRisks(plan: Plan, diagnostics: readonly Diagnostic[]): Diagnostic[] {
   const risks = listOpenRisks(plan).filter((risk) => forbidsMigration(risk) || isAboutData(risk));
-  // The plan has a warning about an unread script only if kp2pcm.yaml accepts it.
-  const accepted = new Set(findWarnings(plan, riskFindings.unreadScript.code).map(({ summary }) => summary));
-  const paths = listUnreadScripts(plan).filter((path) => !accepted.has(warnOfUnreadScript(path).summary));
+  const accepted = diagnostics.flatMap(({ code, isAccepted, subject }) =>
+    isAccepted && code === riskFindings.unreadScript.code ? [subject] : [],
+  );
+  const paths = listUnreadScripts(plan).filter((path) => !accepted.includes(path));
   const unread = paths.map(warnOfUnreadScript);
   const codes = [...new Set([...risks.map(getCodeOfRisk), ...unread.map(({ code }) => code)])];
   if (codes.length === 0) return [];

@@ -88,9 +88,12 @@ function findChecksFailingOnStandby(vrrpNode: Contender): StandbyCheck[] {
  * in the existing Keepalived setup.
  */
 interface StandbyWarning {
-  readonly summary: string;
+  /** Returns the first line, which is more careful if the problem depends on a condition in a script. */
+  readonly summarize: (isCertain: boolean) => string;
   readonly detail: string;
 }
+
+const describeInability = (isCertain: boolean): string => (isCertain ? 'can never' : 'may be unable to');
 
 function explainWhyStandbyCannotTakeOver(
   group: ElectionGroup,
@@ -101,12 +104,14 @@ function explainWhyStandbyCannotTakeOver(
   const failing = `${object.name} fails, and the node stays in FAULT, where nothing starts ${unit}`;
   if (state === 'fault')
     return {
-      summary: `a node that was in FAULT can never take over ${group.name}`,
+      summarize: (isCertain) =>
+        `a node that was in FAULT ${describeInability(isCertain)} take over ${group.name}`,
       detail: `Today a notify script stops ${unit} in FAULT, even after a short link failure. Then ${failing}.`,
     };
   if (state === 'stop')
     return {
-      summary: `a node on which Keepalived was restarted can never take over ${group.name}`,
+      summarize: (isCertain) =>
+        `a node on which Keepalived was restarted ${describeInability(isCertain)} take over ${group.name}`,
       detail: `Today a notify script stops ${unit} when Keepalived stops. After Keepalived's next start, ${failing}.`,
     };
   const nodes = [...new Set(checks.map(({ node }) => node))];
@@ -116,9 +121,10 @@ function explainWhyStandbyCannotTakeOver(
       ? ' If all nodes start together, none becomes MASTER.'
       : '';
   return {
-    summary: isEverywhere
-      ? `a node without the VIPs of ${group.name} can never take them over`
-      : `${nodes.join(' and ')} can never take over the VIPs of ${group.name}`,
+    summarize: (isCertain) =>
+      isEverywhere
+        ? `a node without the VIPs of ${group.name} ${describeInability(isCertain)} take them over`
+        : `${nodes.join(' and ')} ${describeInability(isCertain)} take over the VIPs of ${group.name}`,
     detail: `Today a notify script stops ${unit} in BACKUP. Then ${failing}.${atStart}`,
   };
 }
@@ -157,7 +163,8 @@ function warnAboutIneffectiveCheckWeight(
       : [];
   });
   return {
-    summary: `a failure of ${stopped.unit} never moves ${group.name} away from ${activeNode.node}`,
+    summarize: (isCertain) =>
+      `a failure of ${stopped.unit} ${isCertain ? 'never moves' : 'may never move'} ${group.name} away from ${activeNode.node}`,
     detail:
       `Today a notify script stops ${stopped.unit} in BACKUP, so ${object.name} fails on all other nodes ` +
       `too. While the check fails on ${activeNode.node}, the priorities are: ${priorities.join(', ')}.`,
@@ -167,7 +174,7 @@ function warnAboutIneffectiveCheckWeight(
 function warnAboutCheckFailingOnStandby(
   { name }: ElectionGroup,
   checks: readonly [StandbyCheck, ...StandbyCheck[]],
-  { summary, detail }: StandbyWarning,
+  { summarize, detail }: StandbyWarning,
   checkAfterMigration: 'remains' | 'is replaced' | 'has no effect',
   syncGroupAdvice: string,
 ): Diagnostic {
@@ -194,11 +201,9 @@ function warnAboutCheckFailingOnStandby(
         : isGuess
           ? 'kp2pcm guesses this dependency from the name and the command of the check. '
           : '';
-  const possible = summary
-    .replace(' can never take ', ' may be unable to take ')
-    .replace(' never moves ', ' may never move ');
+  const summary = summarize(!isConditional);
   return report(pacemakerFindings.checkOfStopped, {
-    summary: isConditional ? possible : isGuess ? `${summary}, if ${object.name} needs ${unit}` : summary,
+    summary: isGuess ? `${summary}, if ${object.name} needs ${unit}` : summary,
     detail: doubt + detail,
     after: migrated,
     effect:
