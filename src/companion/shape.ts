@@ -7,6 +7,7 @@ import {
   report,
   type Span,
 } from '../../grammar/source/diagnostic.ts';
+import { askIfMeant } from '../text/set-phrases.ts';
 import { getMsPerTimeUnit } from '../text/time-units.ts';
 import { companionFindings } from './findings.ts';
 
@@ -204,7 +205,7 @@ export function createEnumValidator<const T extends string>(words: readonly T[])
       value,
       takes,
       context,
-      similarName === undefined ? undefined : `did you mean '${similarName}'?`,
+      similarName === undefined ? undefined : askIfMeant(similarName),
     );
   });
 }
@@ -486,7 +487,7 @@ function reportUnknownAndConflictingKeys(
       help:
         similarName === undefined
           ? `the valid keys are: ${[...validKeys].sort(compareText).join(', ')}`
-          : `did you mean '${similarName}'?`,
+          : askIfMeant(similarName),
       suggestion: similarName === undefined ? undefined : { at, text: similarName },
     });
   }

@@ -1,7 +1,7 @@
 import { groupByKey } from '../collections/group-by-key.ts';
-import { turnQuestionIntoStatement } from '../plan/failover-faults.ts';
 import { formatFileAndLine, type Plan, type PlanWarning } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { turnQuestionIntoStatement } from '../text/set-phrases.ts';
 import { keepFirstItems, renderListItem } from './comment-text.ts';
 
 /** A warning that kp2pcm.yaml does not accept. */

@@ -1,5 +1,6 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../collections/group-by-key.ts';
+import { turnQuestionIntoStatement } from '../text/set-phrases.ts';
 import { type FailoverFault, toSourcePosition } from './plan.ts';
 
 /**
@@ -46,12 +47,4 @@ export function listExistingKeepalivedProblems(diagnostics: readonly Diagnostic[
       ...(help !== undefined && { help }),
       from: [at, ...notes.map((note) => note.at)].flatMap((place) => (place ? toSourcePosition(place) : [])),
     }));
-}
-
-/**
- * Turns a question in the first line of a message into a statement, because MIGRATION.md lists problems as statements.
- * For example, "did you mean chk_web?" becomes "probably chk_web is meant".
- */
-export function turnQuestionIntoStatement(summary: string): string {
-  return summary.replace(/; did you mean (.*)\?$/, '; probably $1 is meant');
 }

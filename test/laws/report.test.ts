@@ -5,8 +5,8 @@ import type { Artefact } from '../../src/emit/output-files.ts';
 import { escapeMarkdownIncludingBackticks } from '../../src/emit/render.ts';
 import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import { translateGiven } from '../../src/pipeline/check-and-translate.ts';
-import { turnQuestionIntoStatement } from '../../src/plan/failover-faults.ts';
 import { escapeToSingleLine } from '../../src/shell/quote-text.ts';
+import { turnQuestionIntoStatement } from '../../src/text/set-phrases.ts';
 import { runsEverything } from '../all-inputs.ts';
 import { corpusCases } from '../corpus.ts';
 import {

@@ -3,6 +3,7 @@
 // installed with kp2pcm, and is not in the repository of the reader.
 
 import { getOwnProperty } from '../../../grammar/source/own-property.ts';
+import { shortenSectionsOfRunbook } from '../../text/set-phrases.ts';
 
 /** What a reviewer needs to know of each page that the report may cite. */
 const pageSummaries: Readonly<Record<string, string>> = {
@@ -57,9 +58,7 @@ export function linkReferences(
 }
 
 function replaceNameOfReport(text: string): string {
-  return text
-    .replaceAll('” of MIGRATION.md', '”')
-    .replace(/The section (“[^”]+”) of RUNBOOK\.md/g, '$1 in RUNBOOK.md')
+  return shortenSectionsOfRunbook(text)
     .replace(/([.!?]\** |^- )?(?<![\w/.-])MIGRATION\.md\b/gm, (_, start?: string) =>
       start === undefined ? 'this report' : `${start}This report`,
     );

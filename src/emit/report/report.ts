@@ -10,6 +10,7 @@ import type { Fate, ManualStep, Plan } from '../../plan/plan.ts';
 import { listRehearsalObstacles } from '../../plan/rehearsal-obstacles.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-text.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
+import { findExample, isOptionalWorkaround } from '../../text/set-phrases.ts';
 import { type Artefact, type ArtefactName, runbookMark, runbookName } from '../output-files.ts';
 import { renderTemplate } from '../render.ts';
 import { findAgentOfFile } from '../scripts/agent-files.ts';
@@ -236,9 +237,7 @@ export function buildProcedure(plan: Plan, hasStepForData: boolean) {
 
 type DirectiveGroup = ReturnType<typeof groupDirectivesByReason>[number];
 
-/** A workaround that begins with these words is only for a special need, so it stands in the runbook. */
-const hasOptionalWorkaround = ({ wayOut }: DirectiveGroup): boolean =>
-  wayOut.startsWith('No action is needed unless');
+const hasOptionalWorkaround = ({ wayOut }: DirectiveGroup): boolean => isOptionalWorkaround(wayOut);
 
 function referToOptionalWorkaround(group: DirectiveGroup): DirectiveGroup {
   return hasOptionalWorkaround(group) ? { ...group, wayOut: 'See “Optional workarounds”.' } : group;
@@ -246,13 +245,14 @@ function referToOptionalWorkaround(group: DirectiveGroup): DirectiveGroup {
 
 /** Replaces the example at the end of a reason with the code of an open warning that has the same example. */
 function referToExampleInWarning(group: DirectiveGroup, { warnings = [] }: Plan): DirectiveGroup {
-  const reason = group.reason.replace(/Example: .*/, (example) => {
-    const warning = warnings.find(
-      ({ detail, accepted }) => accepted === undefined && detail?.includes(example),
-    );
-    return warning ? `${warning.code} above has an example.` : example;
-  });
-  return { ...group, reason };
+  const example = findExample(group.reason);
+  if (example === undefined) return group;
+  const warning = warnings.find(
+    ({ detail, accepted }) => accepted === undefined && detail?.includes(example),
+  );
+  return warning
+    ? { ...group, reason: group.reason.replace(example, `${warning.code} above has an example.`) }
+    : group;
 }
 
 /** Collects what behaves differently. The differences of notify scripts stand in the section about these scripts. */

@@ -1,6 +1,7 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
-import { rankDiagnosticBySeverity, turnQuestionIntoStatement } from '../../plan/failover-faults.ts';
+import { rankDiagnosticBySeverity } from '../../plan/failover-faults.ts';
 import { formatFileAndLine, type ManualStep, type Plan, type PlanWarning } from '../../plan/plan.ts';
+import { turnQuestionIntoRemedy, turnQuestionIntoStatement } from '../../text/set-phrases.ts';
 import { listRisks } from './gain-and-cost/risks.ts';
 import { createPlaceFormatter } from './places.ts';
 
@@ -42,8 +43,7 @@ function explainWarning({ code, detail = '', help }: PlanWarning, { manualSteps 
   // The manual step about fencing says the same as the warning, and links to the choices in the runbook.
   const step = code === fencingCode ? manualSteps.find(isStepAboutFencing) : undefined;
   if (step) return `${step.title}. ${step.instruction}`;
-  const remedy =
-    help?.replace(/^did you mean (.*)\?$/, 'check whether you meant $1') ?? suggestGeneralRemedy(code);
+  const remedy = help === undefined ? suggestGeneralRemedy(code) : turnQuestionIntoRemedy(help);
   return `${detail} Fix: ${remedy.replace(/\.$/, '')}.`.trimStart();
 }
 
@@ -74,6 +74,7 @@ export function removeWarningsFromSteps(plan: Plan): ManualStep[] {
   });
 }
 
+/** True if a rule has built the step from the texts of the warning. The first letter of the help may be a capital there. */
 function restatesWarning({ instruction }: ManualStep, { detail = '', help = '' }: PlanWarning): boolean {
   return instruction === detail || (instruction.includes(detail) && instruction.includes(help.slice(1)));
 }

@@ -3,11 +3,7 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { formatRequiredOption, getResourceLookupTables } from '../../plan/contents.ts';
 import { estimateFailoverWithFencingDelayMs } from '../../plan/downtime-by-event.ts';
-import {
-  rankDiagnosticBySeverity,
-  splitBrainCodes,
-  turnQuestionIntoStatement,
-} from '../../plan/failover-faults.ts';
+import { rankDiagnosticBySeverity, splitBrainCodes } from '../../plan/failover-faults.ts';
 import { formatSeconds } from '../../plan/failover-time.ts';
 import { findPreferredNode } from '../../plan/placement-model.ts';
 import type { Plan, PlanWarning } from '../../plan/plan.ts';
@@ -15,6 +11,7 @@ import { testedSystems } from '../../plan/tested-systems.ts';
 import { findWarnings } from '../../plan/warnings.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
+import { turnQuestionIntoStatement } from '../../text/set-phrases.ts';
 import { describeDowntimeOfScripts, listResourcesStartedBeforeVips } from '../report/downtime.ts';
 import { listDroppedVips, listNewOutages } from '../report/gain-and-cost/costs.ts';
 import { getCodeOfRisk, isAboutData, listRisks } from '../report/gain-and-cost/risks.ts';

@@ -1,5 +1,6 @@
 import { findSimilarName } from '../../../grammar/directives/index.ts';
 import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
+import { askIfMeant } from '../../text/set-phrases.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { GlobalDefinitions } from '../global-settings.ts';
 import { readTrackLists, type TrackEntry, type TrackLists } from '../tracking/track-entries.ts';
@@ -138,7 +139,7 @@ function reportUndefinedSyncGroupMembers(
       summary: `vrrp_sync_group ${group.name} names ${name}, which is not a vrrp_instance here`,
       detail: 'Keepalived warns and runs the group without it.',
       at: span,
-      help: near === undefined ? 'correct the name, or remove it' : `did you mean '${near}'?`,
+      help: near === undefined ? 'correct the name, or remove it' : askIfMeant(near),
     });
   }
 }

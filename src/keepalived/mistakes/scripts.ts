@@ -1,6 +1,7 @@
 import { findSimilarName } from '../../../grammar/directives/index.ts';
 import { type Diagnostic, report, sameAfterMigration } from '../../../grammar/source/diagnostic.ts';
 import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
+import { askIfMeant } from '../../text/set-phrases.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { NodeConfiguration, ScriptUser, VrrpScript } from '../node-configuration.ts';
 import { listVirtualServerScripts } from '../services/script-files.ts';
@@ -285,7 +286,7 @@ function reportUndefinedNameInTrackBlock(
   if (similarName === undefined || !similarDefinition) return [];
   const { value: definitionKeyword } = similarDefinition.directive.words[0];
   return report(mistakeFindings.trackedNameMisspelt, {
-    summary: `${name} is not defined; did you mean '${similarName}'?`,
+    summary: `${name} is not defined; ${askIfMeant(similarName)}`,
     detail: 'Keepalived ignores the entry: the instance runs without this check.',
     at: word.span,
     notes: [

@@ -20,6 +20,7 @@ import {
   type Release,
   suggestKeepalivedVersionFlagValue,
 } from '../../../grammar/source/release.ts';
+import { askIfMeant } from '../../text/set-phrases.ts';
 import { keepalivedFindings } from '../findings.ts';
 import { adviseOnUnknownBlock, describeBlockPath } from './misplaced-blocks.ts';
 import type { OpenBlock } from './open-block.ts';
@@ -271,7 +272,7 @@ function suggestKeywordCorrection({
   const similar = suggestKeyword(value, table, release);
   const isMisplaced = directive.block !== undefined && places[0]?.keyword === value;
   if (similar !== undefined && !(isMisplaced && lookUpKeyword(table, similar)?.body === 'nothing'))
-    return { help: `did you mean '${similar}'?`, suggestion: { at: span, text: similar } };
+    return { help: askIfMeant(similar), suggestion: { at: span, text: similar } };
   const blocks = places.map(({ keyword, block }) => `'${keyword}' ${describeBlockPath(block)}`);
   return blocks.length > 0 ? { help: `Keepalived knows ${blocks.join(', ')}` } : {};
 }

@@ -9,6 +9,7 @@ import { formatIpAddress, isLinkLocal } from '../../keepalived/words/ip-address.
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { Primitive } from '../../plan/plan.ts';
 import { migratingAgent } from '../../plan/vip-agents.ts';
+import { noActionUnless } from '../../text/set-phrases.ts';
 import {
   type Contribution,
   createPrimitive,
@@ -141,7 +142,7 @@ function translateVipLabel({ id, address, interfaces }: MovingAddress) {
     return {
       reason: `${labelText.replace(/^./, (first) => first.toUpperCase())} is left out: ${why}.`,
       workaround:
-        'No action is needed unless a program uses the label. In that case, use the same short label ' +
+        `${noActionUnless} a program uses the label. In that case, use the same short label ` +
         'of the form interface:word in all files, reload Keepalived and translate again. ' +
         `Alternatively, set a label after the migration with \`pcs resource update ${id} iflabel=web\`.`,
       diagnostic: report(pacemakerFindings.labelTooLong, {

@@ -3,6 +3,7 @@ import { indexVipsByAddress } from '../../cluster/cluster-nodes.ts';
 import { isNodeName } from '../../cluster/node-name.ts';
 import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
 import { thirdMachine } from '../../plan/advice.ts';
+import { nameSectionOfRunbook } from '../../text/set-phrases.ts';
 import { describeOriginOfClusterElement, listSourcePositions } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { listNodesByPreference } from '../model/scores.ts';
@@ -54,7 +55,7 @@ export const quorumDevice: Rule = {
           title: `Prepare the quorum device ${host}`,
           instruction:
             `${host} must run pcsd and corosync-qnetd, and every node needs the package corosync-qdevice. ` +
-            'The section “The quorum device” of RUNBOOK.md has the commands.',
+            `${nameSectionOfRunbook('The quorum device')} has the commands.`,
           when: 'before',
           from: listSourcePositions([at]),
         },

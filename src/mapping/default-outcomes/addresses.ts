@@ -1,3 +1,4 @@
+import { noActionUnless } from '../../text/set-phrases.ts';
 import type { OutcomeEntry } from './entry.ts';
 
 /** Describes what happens in the migration to each keepalived.conf keyword for VIPs and gratuitous ARP. */
@@ -9,7 +10,7 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
       'Keepalived announced its VIPs a second time, with a delay after it became MASTER. ' +
       'The resource agents announce a VIP only in the first seconds after it starts.',
     workaround: (names) =>
-      'No action is needed unless a neighbour misses the first announcement. In that case, ' +
+      `${noActionUnless} a neighbour misses the first announcement. In that case, ` +
       `run \`pcs resource update ${names.vipResource} arp_count_refresh=1\` for each VIP resource. ` +
       'The agent then repeats the announcement at each monitor operation.',
   },
@@ -30,7 +31,7 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
       'so that the neighbours kept the right MAC address. ' +
       'The resource agent does so at each monitor operation (arp_count_refresh).',
     workaround: (names) =>
-      'No action is needed unless you want another interval. In that case, change the monitor interval, ' +
+      `${noActionUnless} you want another interval. In that case, change the monitor interval, ` +
       `for example with \`pcs resource update ${names.vipResource} op monitor interval=60s ` +
       'timeout=20s`. With a longer interval, Pacemaker also notices a missing VIP later.',
     otherKinds: ['equivalent'],
@@ -53,7 +54,7 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
       'IPaddr2 announces an IPv4 VIP once a second. In all other cases, the resource agents wait 200 ms (arp_interval). ' +
       'They do not limit the rate across different VIPs.',
     workaround: (names) =>
-      'No action is needed unless a switch drops announcements. In that case, ' +
+      `${noActionUnless} a switch drops announcements. In that case, ` +
       `run \`pcs resource update ${names.vipResource} arp_interval=1000\` for each of the other VIPs. ` +
       'Each VIP is then announced five times, once a second.',
   },

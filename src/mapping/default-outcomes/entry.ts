@@ -1,4 +1,5 @@
 import type { FateKind, LossKind } from '../../plan/plan.ts';
+import { noActionUnless } from '../../text/set-phrases.ts';
 
 /**
  * The resource names and addresses that appear in the example commands of the report. They are taken from the user's
@@ -54,6 +55,6 @@ export type OutcomeEntry = CommonFields &
  * advert_int, which Corosync's token timeout replaces.
  */
 export const tokenTimeoutAdvice =
-  'No action is needed unless failover is too slow or starts too early. ' +
+  `${noActionUnless} failover is too slow or starts too early. ` +
   'In that case, set `token` under `cluster` in kp2pcm.yaml and translate again. Use at least 400 ms, ' +
   'or 3000 ms with fencing. Otherwise a node that pauses briefly is considered failed.';

@@ -1,3 +1,4 @@
+import { noActionUnless } from '../../text/set-phrases.ts';
 import type { OutcomeEntry } from './entry.ts';
 
 const explainTranslationOfNotifyScript = (when: string) =>
@@ -37,7 +38,7 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     reason:
       'Keepalived sent mail at state changes. A Pacemaker alert now sends mail from the node on which a resource group starts or stops.',
     workaround:
-      'No action is needed unless you need mail about the other state changes. ' +
+      `${noActionUnless} you need mail about the other state changes. ` +
       'In that case, send it from notify_backup and notify_fault of the instance, and translate again. ' +
       'The agent ocf:kp2pcm:notify runs these commands on every node that becomes BACKUP or enters FAULT.',
     otherKinds: ['not-needed'],

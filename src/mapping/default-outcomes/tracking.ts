@@ -1,3 +1,4 @@
+import { noActionUnless } from '../../text/set-phrases.ts';
 import type { OutcomeEntry } from './entry.ts';
 
 /** Describes what happens in the migration to each keyword for track scripts and other tracked objects. */
@@ -79,7 +80,7 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
       'A cloned agent pings the neighbour instead, and needs seconds to detect a failure. ' +
       'A location rule with the same weight uses the result.',
     workaround:
-      'No action is needed unless the ping is too slow or not a sufficient test. ' +
+      `${noActionUnless} the ping is too slow or not a sufficient test. ` +
       'In that case, run a BFD daemon such as that of FRR, track a vrrp_script that queries it (`vtysh ' +
       '-c "show bfd peers"`), and translate again.',
     otherKinds: ['exact', 'not-needed'],

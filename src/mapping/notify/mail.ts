@@ -10,6 +10,7 @@ import {
 } from '../../keepalived/words/bound-directive.ts';
 import { readBoolean } from '../../keepalived/words/reading-log.ts';
 import type { Alert, FateInWords, PlanFile } from '../../plan/plan.ts';
+import { noActionUnless } from '../../text/set-phrases.ts';
 import { isStoredUnchangedInCib } from '../carried-values.ts';
 import {
   describeOriginOfClusterElement,
@@ -338,8 +339,7 @@ const noGroup = {
   fate: 'manual',
   reason:
     'The alert recognises a failover by the VIPs. This instance or sync group has no VIP of its own, so no mail is sent about it.',
-  wayOut:
-    'No action is needed unless you want these mails. In that case, let your monitoring report the failovers.',
+  wayOut: `${noActionUnless} you want these mails. In that case, let your monitoring report the failovers.`,
 } as const;
 const noRecipient = {
   fate: 'manual',

@@ -5,6 +5,7 @@ import type { Companion } from '../../companion/companion.ts';
 import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep } from '../../plan/plan.ts';
+import { noActionUnless } from '../../text/set-phrases.ts';
 import {
   buildOperationsThatIgnoreFailures,
   type Contribution,
@@ -179,7 +180,7 @@ function findNotifyDeletedLineWithoutScript({ instance }: NotifyMember): BoundDi
 
 const cloudWorkaround = 'A manual step describes what to do.';
 const vipFailureWorkaround =
-  'No action is needed unless you want a notification when only a VIP fails. ' +
+  `${noActionUnless} you want a notification when only a VIP fails. ` +
   'In that case, create an alert, which is notified of every failed monitor: ' +
   '`pcs alert create path=/usr/local/sbin/state-alert id=state`.';
 

@@ -8,6 +8,7 @@ import { groupByKey } from '../../collections/group-by-key.ts';
 import { nameSettingsAgainstFailback } from '../../keepalived/instances/failback-advice.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
+import { exampleLabel, noActionUnless } from '../../text/set-phrases.ts';
 import {
   type Contribution,
   createCloneLimitedToNodes,
@@ -141,7 +142,7 @@ function warnThatPreemptionSettingsDiffer(group: MovingGroup, isFailbackDisabled
   return {
     example,
     wayOut:
-      `No action is needed unless the group must ${isFailbackDisabled ? '' : 'not '}fail back to the preferred node. ` +
+      `${noActionUnless} the group must ${isFailbackDisabled ? '' : 'not '}fail back to the preferred node. ` +
       `In that case, use nopreempt ${where}, or nowhere, and translate again.`,
     diagnostic: report(pacemakerFindings.nopreemptOnSomeNodes, { at, ...details }),
   };
@@ -177,7 +178,7 @@ function describeNopreemptMismatchInSyncGroup(
 ) {
   const example = sticky
     ? `A sync group moves only if all of its instances do, and ${nopreemptNames} never takes the VIPs back. Pacemaker does not move them back either.`
-    : `Example: the preferred node returns. In Keepalived, ${nopreemptNames} keeps the whole sync group where it is, but Pacemaker moves the group back.`;
+    : `${exampleLabel} the preferred node returns. In Keepalived, ${nopreemptNames} keeps the whole sync group where it is, but Pacemaker moves the group back.`;
   return {
     example,
     where: 'in all instances of the sync group',
@@ -195,12 +196,12 @@ function describeNopreemptMismatchBetweenNodes(
   const [best, example] = sticky
     ? [
         'The node with the highest priority has nopreempt, so in Pacemaker no node takes the VIPs back.',
-        'Example: a node without nopreempt returns with a higher priority than the active node, ' +
+        `${exampleLabel} a node without nopreempt returns with a higher priority than the active node, ` +
           'or gains one through a weight. Keepalived moves the VIPs to that node, but Pacemaker does not.',
       ]
     : [
         'The node with the highest priority does not have nopreempt, so in Pacemaker every node takes the VIPs back.',
-        'Example: a node with nopreempt returns with a higher priority than the active node, or gains ' +
+        `${exampleLabel} a node with nopreempt returns with a higher priority than the active node, or gains ` +
           'one through a weight. Keepalived does not move the VIPs, but Pacemaker moves them to that node.',
       ];
   return {

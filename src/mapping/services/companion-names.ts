@@ -10,6 +10,7 @@ import type { PlanBody, Resource } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { findResourceGroupsNeedingService } from '../model/named-groups.ts';
 import { listTrackedNames } from '../model/tracking.ts';
+import { askIfMeant } from '../../text/set-phrases.ts';
 
 /** Reports the names in kp2pcm.yaml that refer to nothing, and the names that are used twice. */
 export function validateNamesInCompanion(
@@ -79,7 +80,7 @@ function createNameValidator(kindOfName: string, validNames: readonly string[]) 
     return report(companionFindings.unknownName, {
       summary: `there is no ${kindOfName} '${value}'`,
       at,
-      help: near === undefined ? list : `did you mean '${near}'?`,
+      help: near === undefined ? list : askIfMeant(near),
       suggestion: { at, text: near },
     });
   };

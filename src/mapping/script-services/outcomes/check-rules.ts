@@ -3,6 +3,7 @@ import { groupByKey } from '../../../collections/group-by-key.ts';
 import { companionFindings } from '../../../companion/findings.ts';
 import type { BoundDirective } from '../../../keepalived/words/bound-directive.ts';
 import { buildDirectiveOutcome, type FateInWords } from '../../../plan/plan.ts';
+import { noActionUnless } from '../../../text/set-phrases.ts';
 import { type Contribution, formatInterval, type RuleOutcome } from '../../contribution.ts';
 import { pacemakerFindings } from '../../findings.ts';
 import { formatServiceName, type PlacedService } from '../../model/placed-service.ts';
@@ -103,7 +104,7 @@ function explainWhyCheckIsNoLongerNeeded(match: CheckServiceMatch): RuleOutcome[
     weight: 'The score under needed-by in kp2pcm.yaml replaces this weight.',
     optOutAdvice: `If the cluster should not start and stop the service, remove ${id} from kp2pcm.yaml and translate again. The check then only tests the service, as before.`,
     failureText: `A single failed monitor counts as a failure. ${describeRestartPolicy(service)}`,
-    thresholdAdvice: `No action is needed unless another number of failures should move the VIPs. In that case, ${describeHowToSetThreshold(service)}.`,
+    thresholdAdvice: `${noActionUnless} another number of failures should move the VIPs. In that case, ${describeHowToSetThreshold(service)}.`,
   });
 }
 
@@ -219,7 +220,7 @@ function describeMonitorInterval({ service, intervalMs }: CheckServiceMatch): Fa
     return buildDirectiveOutcome(
       'approximate',
       `Pacemaker monitors ${id}-server every 10 s, the usual interval of its agent.`,
-      `No action is needed unless a failure must be noticed sooner. In that case, run \`pcs resource update ${id}-server op monitor interval=5s\`.`,
+      `${noActionUnless} a failure must be noticed sooner. In that case, run \`pcs resource update ${id}-server op monitor interval=5s\`.`,
     );
   const configured = service.operations.find(
     ({ name, interval }) => name === 'monitor' && interval,
@@ -229,7 +230,7 @@ function describeMonitorInterval({ service, intervalMs }: CheckServiceMatch): Fa
   return buildDirectiveOutcome(
     'approximate',
     `Pacemaker monitors ${id} every ${configured} instead, as set in kp2pcm.yaml.`,
-    `No action is needed unless a failure must be noticed sooner. In that case, change the monitor operation of ${id} in kp2pcm.yaml, and translate again.`,
+    `${noActionUnless} a failure must be noticed sooner. In that case, change the monitor operation of ${id} in kp2pcm.yaml, and translate again.`,
   );
 }
 
@@ -246,7 +247,7 @@ function reportThatServiceResourceReplacesCheck(
   // Advise the user to set migration-threshold with pcs. Setting it in kp2pcm.yaml would not work for all services,
   // because NFS services have no `meta` key in that file.
   const thresholdAdvice =
-    'No action is needed unless the first failure should move the VIPs. In that case, ' +
+    `${noActionUnless} the first failure should move the VIPs. In that case, ` +
     `run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
   // Work out whether the VIPs go down if no node can run the service. Pacemaker starts the members of a resource group
   // in order, so the VIPs go down only if the service comes before them in the group.
