@@ -214,14 +214,12 @@ function findKeepalivedCheckForResource(
       kind !== 'interface' &&
       from.some((span) => origin.from.some((place) => isSameSourcePosition(span, place))),
   );
-  const findByAttribute = (attribute = '') =>
-    defined.find(({ kind, name }) => toNodeAttributeName(attributePrefixes[kind], name) === attribute);
-  const attribute = attributes['name'];
-  // One line of keepalived.conf can define several track scripts by using `~SEQ`. Each script gets its own Pacemaker
-  // resource, which sets a node attribute named after the script: `kp_check_web1` for the script `web1`. So use the
-  // attribute name to find the script that belongs to a resource. If no script matches, try again without a suffix such
-  // as `_2`, which kp2pcm appends to make attribute names unique.
-  return findByAttribute(attribute) ?? findByAttribute(attribute?.replace(/_\d+$/, '')) ?? defined[0];
+  // Each of them has its own attribute, which begins with its name: `kp_check_web1` for the script `web1`. The mapping may
+  // have appended a word or a number, so the longest name that fits is meant.
+  const fitting = defined.filter(({ kind, name }) =>
+    `${attributes['name']}_`.startsWith(`${toNodeAttributeName(attributePrefixes[kind], name)}_`),
+  );
+  return fitting.sort((one, other) => other.name.length - one.name.length)[0] ?? defined[0];
 }
 
 function doesCheckAlwaysSucceed({ kind, name }: ObjectName, objects: readonly TrackedObject[]): boolean {
@@ -613,7 +611,8 @@ function computeGroupScores(
   const ofClones = plan.colocations
     .filter(({ resource }) => resource === id)
     .map((colocation) => {
-      const runs = !hasResourceFailedOnNode(plan, colocation.with.replace(/-clone$/, ''), attributes);
+      const services = listPrimitivesInGroupOrClone(plan, colocation.with);
+      const runs = !services.some((service) => hasResourceFailedOnNode(plan, service.id, attributes));
       if (colocation.score === 'INFINITY') return runs ? 0 : Number.NEGATIVE_INFINITY;
       return runs ? Number(colocation.score) : 0;
     });

@@ -7,11 +7,12 @@ import {
 } from '../../src/keepalived/election.ts';
 import { listMasterNodes, settle } from '../../src/keepalived/run-election.ts';
 import type { VerificationSubject } from '../../src/plan/pacemaker-state.ts';
+import { listNodeAttributesSetByChecks } from '../../src/plan/placement-model.ts';
 import type { Constraint } from '../../src/plan/plan.ts';
 import { describeScenario } from '../../src/verify/report.ts';
 import { chooseFailureScenarios } from '../../src/verify/scenarios.ts';
-import { translateNodes } from '../memory-tree.ts';
-import { renderVrrpInstance } from '../vrrp-instance.ts';
+import { planNodes, translateNodes } from '../memory-tree.ts';
+import { renderVrrpInstance, renderVrrpPair } from '../vrrp-instance.ts';
 import { toVerificationSubject, verifyWithModel } from './play.ts';
 
 const definitions = `
@@ -274,4 +275,18 @@ describe('a node that has just started', () => {
       'At the start, until its checks have reported: Keepalived starts the VIPs on n1, Pacemaker runs the VIPs on no node (VI_1)',
     );
   });
+});
+
+it('each ping check of a ~SEQ line is paired with its own attribute', () => {
+  const before =
+    '$CHECK= \\\nvrrp_script gate${n} { \\\nscript "/bin/ping -c 1 192.0.2.10${n}" \\\n}\n~SEQ(n, 1, 2) $CHECK\n';
+  const lines = 'track_script {\ngate1\ngate2\n}';
+  const { plan, elections = [] } = planNodes(renderVrrpPair({ before, lines }), { manageServices: true });
+  expect(
+    listNodeAttributesSetByChecks(plan, elections).map(({ attribute, object }) => [attribute, object?.name]),
+  ).toEqual([
+    ['kp_check_gate1_script', 'gate1'],
+    ['kp_check_gate2_script', 'gate2'],
+    ['ethmonitor_eth0', 'eth0'],
+  ]);
 });

@@ -7,10 +7,10 @@ import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import { getCheckNameInResourceId } from '../../plan/element-ids.ts';
 import type { PlanBody, Resource } from '../../plan/plan.ts';
+import { askIfMeant } from '../../text/set-phrases.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { findResourceGroupsNeedingService } from '../model/named-groups.ts';
 import { listTrackedNames } from '../model/tracking.ts';
-import { askIfMeant } from '../../text/set-phrases.ts';
 
 /** Reports the names in kp2pcm.yaml that refer to nothing, and the names that are used twice. */
 export function validateNamesInCompanion(
@@ -31,9 +31,7 @@ export function validateNamesInCompanion(
   );
   const namesInIds = new Set(
     plan.resources.flatMap((resource) =>
-      resource.kind === 'primitive' &&
-      /^(?:check|file|process)-/.test(resource.id) &&
-      resource.agent.startsWith('ocf:kp2pcm:track')
+      resource.kind === 'primitive' && /^ocf:kp2pcm:track-(?:script|file|process)$/.test(resource.agent)
         ? getCheckNameInResourceId(resource.id)
         : [],
     ),

@@ -6,7 +6,7 @@ list_groups_without_vip() {
   local id group
   for id in "${planned_ids[@]}"; do
     group=${plan["group $id"]:-}
-    if [[ -n $group && -z ${plan["members $group"]:-} && " ${planned_ids[*]} " != *" $group-clone "* ]]; then
+    if [[ -n $group && -z ${plan["members $group"]:-}${planned["child $group-clone"]:-} ]]; then
       echo "$group"
     fi
   done | sort -u

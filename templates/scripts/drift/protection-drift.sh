@@ -7,7 +7,7 @@ PROTECTING_DEFAULTS='target-role=Started is-managed=true maintenance=false requi
 
 # True for a followed clone, for its guard, and for the primitives of both.
 is_data_resource() { # RESOURCE
-  local id=${1%-clone}
+  local id=${planned["child $1"]:-$1}
   [[ -n ${plan["followers $1"]:-}${plan["followers $1-clone"]:-} || ${plan["agent $id"]:-} == *:replica-guard ]]
 }
 

@@ -241,7 +241,7 @@ build_configuration() {
   # Ban the new resources from the cluster nodes on which Keepalived did not run.
   for node in $other_nodes; do
     for id in "${planned_ids[@]}"; do
-      if [[ -n ${plan["group $id"]:-} || " ${planned_ids[*]} " == *" $id-clone "* ]]; then continue; fi
+      if [[ -n ${plan["group $id"]:-}${planned["child $id-clone"]:-} ]]; then continue; fi
       queue_cib_command pcs -f "$NEW_CIB" constraint location "$id" avoids "$node"
     done
   done

@@ -14,7 +14,7 @@ record_planned_command() { # PROGRAM WORD...
       planned[resources]+=" $id" planned["create $id"]=$command planned["agent $id"]=$5 planned[last]=$id
       planned[ids]+=" $id"
       if [[ $2 == stonith ]]; then planned["agent $id"]=stonith:$5; fi
-      if [[ ${*: -1} == clone ]]; then planned[ids]+=" $id-clone"; fi
+      if [[ ${*: -1} == clone ]]; then planned[ids]+=" $id-clone" planned["child $id-clone"]=$id; fi
       record_planned_options "$id" "${@:6}"
       ;;
     '--modify --scope') # This command sets the parameters of the last resource on one node.
@@ -23,7 +23,7 @@ record_planned_command() { # PROGRAM WORD...
       record_node_parameters "$id" "${*: -1}"
       ;;
     'resource clone')
-      planned["create $id"]+="; $command" planned[ids]+=" $id-clone" planned[clones]+=" $id"
+      planned["create $id"]+="; $command" planned[ids]+=" $id-clone" planned[clones]+=" $id" planned["child $id-clone"]=$id
       record_planned_options "$id-clone" "${@:5}"
       ;;
     'resource group')

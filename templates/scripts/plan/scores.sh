@@ -15,9 +15,9 @@ store_rules_of_checks() {
   # A colocation with a cloned service counts like the rule of the check that the service has replaced.
   while read -r group clone score; do
     if [[ $score == INFINITY ]]; then
-      store_rule "$group" -INFINITY "${clone%-clone}" ne runs
+      store_rule "$group" -INFINITY "${planned["child $clone"]:-$clone}" ne runs
     else
-      store_rule "$group" "$score" "${clone%-clone}" eq runs
+      store_rule "$group" "$score" "${planned["child $clone"]:-$clone}" eq runs
     fi
   done < <(printf %s "${planned[colocations]:-}")
 }

@@ -79,8 +79,7 @@ wait_for_replicas() { # CLONE SECONDS
 }
 
 wait_until_replica_can_be_promoted() { # CLONE NODE-WITH-THE-PRIMARY
-  local id='[^ ]+'
-  if is_clone_in_plan "$1"; then id=${1%-clone}; fi
+  local id=${planned["child $1"]:-'[^ ]+'}
   for _ in {1..60}; do
     if [[ $(crm_simulate --simulate --live-check --node-fail "$2" 2>&1) =~ \*\ Promote\ +${id}[:\ ] ]]; then
       return 0

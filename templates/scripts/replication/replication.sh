@@ -1,7 +1,7 @@
 # This part handles the promotable clones that groups follow, such as DRBD or a database. plan[followed] lists them.
 # For some agents, another part has a function that inspects the copy of the data on a node.
 
-is_clone_in_plan() { [[ " ${planned_ids[*]} " == *" $1 "* ]]; } # CLONE
+is_clone_in_plan() { [[ -n ${planned["child $1"]:-} ]]; } # CLONE
 
 find_node_with_vips_of_group() { # GROUP
   local vips=${plan["members $1"]:-none}
@@ -27,7 +27,7 @@ list_promoted_nodes() { # CLONE CLUSTER-NODE
 # Prints `agent=AGENT`, each parameter as `NAME=VALUE`, and each meta attribute as `meta:NAME=VALUE`. The cluster's
 # definition counts, because the administrator may have created or edited it. Without one, the plan's is printed.
 describe_clone() { # CLONE CLUSTER-NODE
-  local id=${1%-clone} key
+  local id=${planned["child $1"]:-} key
   if on_node "$2" node_describe_clone "$1" 2>/dev/null | grep . || ! is_clone_in_plan "$1"; then return 0; fi
   echo "agent=${plan["agent $id"]}"
   for key in "${!parameter_of[@]}"; do
