@@ -48,7 +48,7 @@ describe_missing_vip() { # RESOURCE
 
 # Names the failing checks if no node is left for the VIP. `pcs status` does not show them.
 print_what_keeps_vip_off_nodes() { # RESOURCE
-  local node item cause causes='' group=${plan["group $1"]}
+  local node item cause causes='' has_failing_check=no group=${plan["group $1"]}
   if print_why_vip_is_down "$1" | grep .; then return 0; fi
   for node in "${nodes[@]}"; do
     if [[ -n ${plan["avoids $group $node"]:-} ]]; then continue; fi
@@ -60,11 +60,11 @@ print_what_keeps_vip_off_nodes() { # RESOURCE
     for item in ${plan[watched]}; do
       if [[ -n $cause || ${plan["needed $item"]} != *" $group "* ]]; then continue; fi
       if [[ $(get_health_check_result_on_node "$item" "$node") == failing ]]; then
-        cause=" and $(find_check_resource "$item" "$node") fails on $node"
+        cause=" and $(find_check_resource "$item" "$node") fails on $node" has_failing_check=yes
       fi
     done
     if [[ -z $cause ]]; then return 0; fi
     causes+=$cause
   done
-  if [[ $causes == *' fails on '* ]]; then echo ", because${causes# and}"; fi
+  if [[ $has_failing_check == yes ]]; then echo ", because${causes# and}"; fi
 }

@@ -17,16 +17,20 @@ list_ports_of_quorum_device() {
 node_list_device_tasks() {
   local unit
   if [[ -n $(node_list_missing_programs pcs corosync-qnetd) || -e /var/lib/kp2pcm-masked-units ]] || ! getent passwd hacluster >/dev/null; then
-    echo 'install pcs and corosync-qnetd'
+    echo install
   fi
-  for unit in pcsd corosync-qnetd; do systemctl is-active --quiet "$unit.service" || echo "start $unit"; done
-  if [[ $(getent shadow hacluster | cut -d: -f2) =~ ^[*!]*$ ]]; then echo 'set a password for hacluster'; fi
+  for unit in pcsd corosync-qnetd; do systemctl is-active --quiet "$unit.service" || echo "$unit"; done
+  if [[ $(getent shadow hacluster | cut -d: -f2) =~ ^[*!]*$ ]]; then echo password; fi
 }
 
-# Prints on one line what this script will do on the quorum device, or nothing.
+# Prints a word for each task on the quorum device: install, password, or a unit to start.
 list_device_tasks() {
   if [[ ${option[install]:-} != yes || $device_preparation == 'done' ]] || has_device_of_administrator; then return 0; fi
-  { on_node "$device_host" node_list_device_tasks 2>/dev/null || true; } | paste -sd , | sed 's/,/, /g'
+  on_node "$device_host" node_list_device_tasks 2>/dev/null || true
+}
+
+describe_device_tasks() { # TASKS
+  sed 's/^install/& pcs and corosync-qnetd/; s/^password/set a & for hacluster/; t; s/^/start /' <<<"$1" | paste -sd , | sed 's/,/, /g'
 }
 
 print_advice_on_preparing_device() {
@@ -40,7 +44,7 @@ confirm_preparation_of_device() {
   if [[ $device_preparation != open ]] || ! is_step_selected cluster; then return 0; fi
   tasks=$(list_device_tasks)
   if [[ -z $tasks ]]; then return 0; fi
-  confirm "On the quorum device $device_host, this script will $tasks. It starts no cluster there, and restarts nothing."
+  confirm "On the quorum device $device_host, this script will $(describe_device_tasks "$tasks"). It starts no cluster there, and restarts nothing."
   if [[ $dry_run == no ]]; then
     if [[ $tasks == *password* && -t 0 && -z ${option["device-password-file"]:-} ]]; then
       echo "hacluster on $device_host has no password yet. Choose one now. Other clusters will need it too." >&2

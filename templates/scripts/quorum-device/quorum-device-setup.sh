@@ -56,6 +56,7 @@ node_check_quorum_device_host() { # HOST SEVERITY-OF-A-CLOSED-PORT PORT...
   for port in "${@:3}"; do
     if node_can_connect "$1" "${port%:*}"; then continue; fi
     echo "$2 ${port#*:} on the quorum device $1 does not answer on TCP port ${port%:*}. Start it, or open the port."
+    echo closed-port
   done
 }
 
@@ -75,13 +76,13 @@ check_quorum_device_host() {
   query_nodes "${reachable_nodes[*]}" node_check_quorum_device_host "$device_host" "$severity" "${ports[@]}"
   print_messages_from_nodes
   if ((problems > before)); then
-    if [[ $node_output == *'does not answer'* ]] && ! { [[ -n ${option[install]:-} ]] && on_node "$device_host" true 2>/dev/null; }; then
+    if [[ $node_output == *' closed-port'* ]] && ! { [[ -n ${option[install]:-} ]] && on_node "$device_host" true 2>/dev/null; }; then
       alert "$(print_advice_on_preparing_device)"
     fi
   elif [[ -n $tasks ]]; then
-    say "Before the cluster step, the quorum device $device_host is prepared: $tasks."
+    say "Before the cluster step, the quorum device $device_host is prepared: $(describe_device_tasks "$tasks")."
     check_release_of_qnetd
-    if [[ $tasks != *'start corosync-qnetd'* ]] && ! is_registered_with_device; then check_cluster_name_is_free_on_device; fi
+    if [[ $tasks != *corosync-qnetd* ]] && ! is_registered_with_device; then check_cluster_name_is_free_on_device; fi
   elif ! is_registered_with_device; then
     check_cluster_name_is_free_on_device
     check_release_of_qnetd

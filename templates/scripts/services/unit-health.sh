@@ -52,9 +52,9 @@ check_units_can_start_without_vips() {
 }
 
 check_health_of_units() {
-  local node text rank
-  while read -r node _ text; do
-    if [[ $text == *' keeps crashing. '* ]]; then rank=later; else rank=fault; fi
+  local node kind text rank
+  while read -r node kind text; do
+    if [[ $kind == warn ]]; then rank=later; else rank=fault; fi
     report_failed_check "$node: $text"
   done < <(run_for_each_unit node_check_unit_health)
 }
@@ -122,13 +122,13 @@ node_check_unit_health() { # UNIT clone|member
     /^(Started|Stopping)/ { up = /^Started/ } /Scheduled restart/ { n -= failed }
     /Failed with result/ { failed = up; n += up; up = 0 } END { print n + 0 }') || true
   if ((${count:-0} >= 3)); then
-    echo "problem $1 keeps crashing. It has exited $count times in the last 10 minutes. See: journalctl -u $1"
+    echo "warn $1 keeps crashing. It has exited $count times in the last 10 minutes. See: journalctl -u $1"
     return 0
   fi
   count=$(systemctl show --value --property=NRestarts "$1")
   if ((${count:-0} < 3)); then return 0; fi
   since=$(TZ=UTC systemctl show --value --property=InactiveExitTimestamp "$1")
   if (($(date +%s) - $(date -d "$since" +%s) > 600)); then return 0; fi
-  echo "problem $1 keeps crashing. systemd has restarted it $count times, last at $since. See: journalctl -u $1." \
+  echo "warn $1 keeps crashing. systemd has restarted it $count times, last at $since. See: journalctl -u $1." \
     "After the repair, run: systemctl reset-failed $1"
 }

@@ -28,12 +28,12 @@ describe('check.sh', () => {
   it.each([
     ['a clone that has failed', 'clone', 'ActiveState=failed', /^problem web is down/],
     ['a clone that systemd keeps starting', 'clone', 'ActiveState=activating', /^problem web is down/],
-    ['three restarts', 'member', restarted(3, '1 minute ago'), /^problem web keeps crashing.* 3 times/],
+    ['three restarts', 'member', restarted(3, '1 minute ago'), /^warn web keeps crashing.* 3 times/],
     [
       'three exits',
       'clone',
       repeated('Started web,Failed with result'),
-      /^problem web keeps crashing.* 3 times/,
+      /^warn web keeps crashing.* 3 times/,
     ],
   ])('reports %s', (_, kind, unit, finding) => {
     expect(runOnNode(`node_check_unit_health web ${kind}`, unit)).toMatch(finding);

@@ -81,7 +81,7 @@ it.each([
     'check.sh',
     `reachable_nodes=(lb1 lb2); holders[vip-192.0.2.1]=${holder}
     hooks[vip_checks]=; hooks[cause_checks]=; say() { :; }; check_resource_groups() { :; }
-    run_for_each_unit() { printf '%s\\n' 'lb2 problem haproxy keeps crashing. See' 'lb1 problem haproxy is down. See'; }
+    run_for_each_unit() { printf '%s\\n' 'lb2 warn haproxy keeps crashing. See' 'lb1 problem haproxy is down. See'; }
     check_health() { check_health_of_units; }
     print_brief_status`,
   );
