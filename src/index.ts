@@ -2,6 +2,7 @@
 import { upgradeStoredPlan } from './earlier-releases/stored-plans.ts';
 import { emitArtefacts as emitArtefactsOfPlan } from './emit/artefacts.ts';
 import { judgePlan as judgeCurrentPlan } from './emit/report/gain-and-cost/verdict.ts';
+import { translate as translateWithCurrentPlan } from './pipeline/run-stages.ts';
 
 export { includedFiles } from '../grammar/reader/includes.ts';
 export { memoryFileTree } from '../grammar/reader/memory-file-tree.ts';
@@ -27,7 +28,7 @@ export { settle } from './keepalived/run-election.ts';
 export { maskedSecret } from './keepalived/secrets.ts';
 export { type ReadSettings, translateGiven } from './pipeline/check-and-translate.ts';
 export type { TranslateInput, Translation } from './pipeline/input-and-result.ts';
-export { type Description, describeNodes, translate } from './pipeline/run-stages.ts';
+export { type Description, describeNodes } from './pipeline/run-stages.ts';
 export { servicesOf } from './plan/contents.ts';
 export type { VerificationSubject } from './plan/pacemaker-state.ts';
 export { type ModelledState, PlacementModel } from './plan/placement-model.ts';
@@ -39,7 +40,12 @@ export { type Change, changesOf } from './verify/scenarios.ts';
 export { isScore, type SimulatedGroup, type SimulatedStep, simulate } from './verify/simulate.ts';
 export { version } from './version.ts';
 
-// A program may give these two functions a plan.json that it has stored.
+// A program may give these functions a plan.json that it has stored.
 export const emitArtefacts: typeof emitArtefactsOfPlan = (plan, ...rest) =>
   emitArtefactsOfPlan(upgradeStoredPlan(plan), ...rest);
 export const judgePlan: typeof judgeCurrentPlan = (plan) => judgeCurrentPlan(upgradeStoredPlan(plan));
+export const translate: typeof translateWithCurrentPlan = (input) => {
+  const stored = input.options.earlierPlan;
+  const options = { ...input.options, ...(stored && { earlierPlan: upgradeStoredPlan(stored) }) };
+  return translateWithCurrentPlan({ ...input, options });
+};

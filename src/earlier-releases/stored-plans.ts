@@ -2,13 +2,16 @@
 // upgradeStoredPlan, so that no other code needs to know which release wrote it.
 import type { CheckOffer, Plan, Resource } from '../plan/plan.ts';
 import { addFactsFromSentences } from './facts-in-sentences.ts';
+import { addFoldersOfPages } from './stored-page-names.ts';
 import { addEffectToStoredWarning, recoverWarningsOfStoredPlan } from './stored-warnings.ts';
 
 /** Up to 0.9.1, a plan offered to replace a ping check, and named its host. Such an offer is void. */
 type StoredPlan = Omit<Plan, 'offers'> & { readonly offers?: readonly (CheckOffer & { host?: string })[] };
 
 /** Brings a plan of any release to today's form. A plan that has this form keeps its contents. */
-export function upgradeStoredPlan(stored: StoredPlan): Plan {
+export function upgradeStoredPlan(plan: StoredPlan): Plan {
+  const lacksFactsOfVerdict = plan.unreadScripts === undefined;
+  const stored = lacksFactsOfVerdict ? addFoldersOfPages(plan) : plan;
   const { secrets = [], colocations = [], orders = [], fencingLevels = [], alerts = [], offers } = stored;
   return addFactsFromSentences({
     ...stored,
@@ -17,7 +20,9 @@ export function upgradeStoredPlan(stored: StoredPlan): Plan {
     agents: stored.agents === 'standard' ? 'standard' : 'fast',
     resources: stored.resources.map(renameAgent),
     ...(Array.isArray(offers) && { offers: offers.filter((offer) => offer?.host === undefined) }),
-    ...(stored.unreadScripts === undefined && recoverFactsOfVerdict(stored)),
+    // Up to 0.6.0, kp2pcm found no services in script files.
+    ...(!Array.isArray(stored.heldBackChecks) && { heldBackChecks: [], holdsBackAllChecks: true }),
+    ...(lacksFactsOfVerdict && recoverFactsOfVerdict(stored)),
   });
 }
 

@@ -59,6 +59,7 @@ type PlanLists = Omit<
   PlanBody,
   | 'sources'
   | 'unrecorded'
+  | 'holdsBackAllChecks'
   | 'release'
   | 'agents'
   | 'nodes'

@@ -633,9 +633,11 @@ export interface Plan extends SecretsOfCommands {
   readonly offers?: readonly CheckOffer[];
   /**
    * The check scripts whose services only `--upgrade-services` hands to Pacemaker, because an earlier release wrote the
-   * output directory. If a stored plan lacks the field, that applies to all checks.
+   * output directory.
    */
   readonly heldBackChecks?: readonly string[];
+  /** Says that a stored plan holds back all its check scripts. Only the reader of such a plan sets this field. */
+  readonly holdsBackAllChecks?: true;
   readonly serviceChecks?: readonly ServiceCheck[];
   /** The options that would make the migration worth it. Absent if it is already, or if no option would. */
   readonly advice?: Advice;

@@ -1,11 +1,13 @@
 // What people have stored opens, whole, in every later release.
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, it } from 'vitest';
 import { listCollectedLogins } from '../../src/cli/collect/logins.ts';
 import type { CliIo } from '../../src/cli/session.ts';
-import { emitArtefacts, judgePlan, type Plan } from '../../src/index.ts';
+import { emitArtefacts, judgePlan, type Plan, translate } from '../../src/index.ts';
 import { useTemporaryDirectory } from '../cli/cli-run.ts';
+import { createMemoryTree } from '../memory-tree.ts';
 import { extractStoredSite, readStoredFile, type StoredSite, storedSites } from './stored/archive.ts';
 
 const workplace = useTemporaryDirectory();
@@ -71,6 +73,57 @@ it('kp2pcm.sha256 of 0.2.0 still shows an edited script', async () => {
   workplace.write({ 'out/check.sh': 'edited\n' });
   const { exitCode, stderr } = await workplace.kp2pcm(['regenerate', '--check', 'out']);
   expect([exitCode, stderr]).toEqual([1, expect.stringContaining("edited or missing in 'out': check.sh\n")]);
+});
+
+// For such input, 1.0.0 has written the same files as are stored, with only one more warning.
+it.each([
+  ['router_id lb', 'router_id \xe4lb'],
+  ['auth_pass Example1', 'auth_pass Ex\xe4mple'],
+])(
+  'a directory with Latin-1 in `%s` regenerates after iconv, with the same commands',
+  async (ascii, latin1) => {
+    openSite('1.0.0');
+    const paths = ['lb1.conf', 'lb2.conf'].map((name) => workplace.path(name));
+    for (const path of paths)
+      writeFileSync(path, readFileSync(path, 'utf8').replace(ascii, latin1), 'latin1');
+    const { exitCode, stderr } = await workplace.kp2pcm(['regenerate', 'out']);
+    expect([exitCode, stderr]).toEqual([3, expect.stringMatching(/KP063.*iconv/s)]);
+    expect(readPlan('out')).toEqual(readPlan('stored'));
+
+    for (const path of paths)
+      writeFileSync(path, execFileSync('iconv', ['-f', 'latin1', '-t', 'utf-8', path]));
+    await succeed('regenerate out');
+    const converted = readPlan('out');
+    expect(converted.planId).toBe(readPlan('stored').planId);
+    for (const name of ['lb1.conf', 'lb2.conf']) workplace.write({ [name]: readStoredFile('1.0.0', name) });
+    await succeed('regenerate out');
+    const listWords = ({ commands }: Plan) => commands.map(({ words }) => words);
+    expect(listWords(converted)).toEqual(listWords(readPlan('out')));
+  },
+);
+
+it('the report of a plan of 0.4.0 explains the page of the manual that the plan cites', () => {
+  const texts = emitArtefacts(readStoredPlan('0.4.0')).flatMap(({ name, text }) =>
+    name.endsWith('.md') ? text : [],
+  );
+  expect(texts.join('')).toContain('fencing.md in the manual');
+  expect(texts.join('')).not.toContain('docs/fencing.md');
+});
+
+it('the library keeps the check script of a plan of 0.6.0 that it gets as the earlier plan', () => {
+  const path = (node: string, name: string) => `${node}/etc/keepalived/${name}`;
+  const paths = ['lb1', 'lb2'].flatMap((node) => [path(node, 'keepalived.conf'), path(node, 'check.sh')]);
+  const { plan } = translate({
+    nodes: ['lb1', 'lb2'].map((name) => ({
+      name,
+      named: true,
+      path: path(name, 'keepalived.conf'),
+      absoluteIncludes: 'own-tree',
+    })),
+    files: createMemoryTree(Object.fromEntries(paths.map((one) => [one, readStoredFile('0.6.0', one)]))),
+    options: { manageServices: true, earlierPlan: readStoredPlan('0.6.0') },
+  });
+  expect(plan?.heldBackChecks).toEqual(['chk_web']);
 });
 
 it('kp2pcm.yaml of 0.8.0 keeps its services and its token, and its quotes still accept their warnings', async () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { upgradeStoredPlan } from '../../src/earlier-releases/stored-plans.ts';
 import type { TranslateInput } from '../../src/pipeline/input-and-result.ts';
 import { initCompanion, translate } from '../../src/pipeline/run-stages.ts';
 import type { Plan } from '../../src/plan/plan.ts';
@@ -350,7 +351,8 @@ describe('the draft of init', () => {
 
 describe('a plan of 0.6.0', () => {
   const input = buildPair(giveUp('! pidof nginx'));
-  const { heldBackChecks: _, ...earlierPlan } = run(input, { manageServices: false }).plan;
+  const { heldBackChecks: _, ...stored } = run(input, { manageServices: false }).plan;
+  const earlierPlan = upgradeStoredPlan(stored);
 
   it('keeps its resources through any number of translations', () => {
     const first = run(input, { earlierPlan });

@@ -18,8 +18,7 @@ const pageSummaries: Readonly<Record<string, string>> = {
   'companion.md': 'The settings of kp2pcm.yaml. `kp2pcm init` prints a draft with comments for your cluster.',
 };
 
-/** The texts of a plan that an earlier release stored name a page without its folder. */
-const pageOfManual = /(?<![\w/.-])docs\/(?:guide\/|reference\/|design\/)?([a-z-]+\.md)\b/g;
+const pageOfManual = /(?<![\w/.-])docs\/(?:guide|reference|design)\/([a-z-]+\.md)\b/g;
 
 /** Returns the pages of the manual that a text cites, with a summary of each. */
 export function listCitedPages(text: string): { readonly name: string; readonly summary: string }[] {
@@ -58,8 +57,8 @@ export function linkReferences(
 }
 
 function replaceNameOfReport(text: string): string {
-  return shortenSectionsOfRunbook(text)
-    .replace(/([.!?]\** |^- )?(?<![\w/.-])MIGRATION\.md\b/gm, (_, start?: string) =>
-      start === undefined ? 'this report' : `${start}This report`,
-    );
+  return shortenSectionsOfRunbook(text).replace(
+    /([.!?]\** |^- )?(?<![\w/.-])MIGRATION\.md\b/gm,
+    (_, start?: string) => (start === undefined ? 'this report' : `${start}This report`),
+  );
 }

@@ -37,8 +37,8 @@ function findHeldBackChecks(
   { earlierPlan, manageServices, upgradeServices }: TranslateOptions,
 ): Set<string> {
   if (!earlierPlan || upgradeServices) return new Set();
-  const { heldBackChecks: earlier } = earlierPlan;
-  if (Array.isArray(earlier) && earlier.length === 0) return new Set();
+  const { heldBackChecks: earlier = [], holdsBackAllChecks } = earlierPlan;
+  if (!holdsBackAllChecks && earlier.length === 0) return new Set();
   const decide = (heldBackChecks: ReadonlySet<string>) =>
     replaceScriptsWithClusterServices(
       checks,
@@ -53,7 +53,7 @@ function findHeldBackChecks(
   );
   const held = new Set(
     current.analysedChecks.flatMap(({ name, inScript }) => {
-      const wasHeld = !Array.isArray(earlier) || earlier.includes(name);
+      const wasHeld = holdsBackAllChecks || earlier.includes(name);
       return wasHeld && inScript.some(({ role }) => role !== 'kept') && !requested.includes(name) ? name : [];
     }),
   );
