@@ -83,6 +83,14 @@ const weeklyPatterns = [
   /^live\/.*-fast$/,
   // The part `watchdog` has random events too, and `server` and `events` have fencing devices.
   /^data\/\w+\/sequence$/,
+  // live/conversion follows the refusal of an outdated rollback.sh too, and CI has it on stubs.
+  /^live\/archived-rollback$/,
+  // This part adds only the drill to what CI runs. live/new-user and live/checks-without-ssh have it too.
+  /^inputs\/nodes\/live\/standard-pair$/,
+  // CI runs the same test with fewer plans, and live/listed-changes on real nodes.
+  /^inputs\/emit\/stubbed\/listed-changes$/,
+  // Besides more chains, this part adds only the real pcs, which inputs/chains-with-pcs has too.
+  /^inputs\/emit\/plan-chains\/plan-chains$/,
 ];
 
 /** Only with KP2PCM_ALL do these files try the newest Node, and ShellCheck on each migrate.sh. */
@@ -192,8 +200,8 @@ function listPartsWithSeed(seed: number): Part[] {
 /** Lists everything that .ci/run leaves out. A new test file or round of sabotage is found by itself. */
 export const listParts = (): Part[] =>
   listPartsWithSeed(1).map((part) => ({
-    isWeekly: weeklyPatterns.some((pattern) => pattern.test(part.name)),
     ...part,
+    isWeekly: part.isWeekly || weeklyPatterns.some((pattern) => pattern.test(part.name)),
     drawCommand: (seed) =>
       listPartsWithSeed(seed).find(({ name }) => name === part.name)?.command ?? part.command,
   }));
