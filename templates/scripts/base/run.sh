@@ -24,7 +24,7 @@ node_bypass_proxy
 # Temporary files go to /run, so that a full or read-only disk cannot prevent a rollback.
 if [[ -w /run ]]; then export TMPDIR=/run; fi
 
-log_file=/dev/null problems=0 dry_run=no
+log_file=/dev/null problems=0 dry_run=no would_stop=
 
 # Maps each command-line option to its value, or to `yes` if it takes none. Repeated values are joined by commas.
 declare -A option=()
@@ -110,7 +110,7 @@ exit_if_problems_found() { # STATE-OF-THE-CLUSTER
   if ((problems == 0)); then return 0; fi
   if [[ $dry_run == no ]]; then die "$problems problem(s). $1"; fi
   alert "A real run would stop here: $problems problem(s)."
-  problems=0
+  problems=0 would_stop=yes
 }
 
 # Every script reports its success with this function, so that none does so after a problem or a failed check.
@@ -118,6 +118,8 @@ finish() { # SUCCESS-MESSAGE
   if ((problems > 0)); then die "$problems check(s) failed."; fi
   say "$1"
 }
+
+finish_dry_run() { say "This was a dry run: nothing has been changed.${would_stop:+ A real run would stop at the lines with !! above.}"; }
 
 quote_words() { # SHELL-WORD...
   local word words=()

@@ -182,7 +182,7 @@ run_steps() { # "STEP..." OPTION...
     case $step in prepare | cluster | configure | cutover) run_hook "${step}_checks" ;; esac
     "run_${step}_step"
   done
-  if [[ $dry_run == yes ]]; then say "This was a dry run: nothing has been changed."; else finish "Done."; fi
+  if [[ $dry_run == yes ]]; then finish_dry_run; else finish "Done."; fi
 }
 
 check_result() {

@@ -267,5 +267,5 @@ begin_rollback() { # OPTION...
 finish_rollback() {
   remove_state_files cutover-begun
   remove_unused_agents ''
-  if [[ $dry_run == no ]]; then verify_rollback; else say "This was a dry run: nothing has been changed."; fi
+  if [[ $dry_run == no ]]; then verify_rollback; else finish_dry_run; fi
 }
