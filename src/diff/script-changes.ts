@@ -116,7 +116,9 @@ function findChangedScripts(before: WrittenFiles, after: WrittenFiles): ScriptPa
  * script without steps on its page begins at the comment "Below this line". Returns '' if that is missing too.
  */
 function extractCodeSharedByAllPlans(script: string): string {
-  const start = script.search(/^(?:run_preflight_step\(\)|main\(\)|# Below this line nothing depends on the plan)/m);
+  const start = script.search(
+    /^(?:run_preflight_step\(\)|main\(\)|# Below this line nothing depends on the plan)/m,
+  );
   return start < 0 ? '' : script.slice(start).replace(/^(?:\w+_SHA256=.*|USES=\([^)]*\))\n/gm, '');
 }
 

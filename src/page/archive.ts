@@ -17,10 +17,7 @@ const zipOsUnix = 3;
  * Lets the browser download the migration as a ZIP archive. The archive has the same files that `kp2pcm -o migration`
  * would write, and its scripts are executable. It never has the input files, because they have passwords.
  */
-export function downloadArchive(
-  plan: Plan,
-  { words: commandArguments, options }: TranslatedFiles,
-): void {
+export function downloadArchive(plan: Plan, { words: commandArguments, options }: TranslatedFiles): void {
   const artefacts = emitArtefacts(plan, undefined, options.pcs);
   const checksums = {
     name: checksumsName,

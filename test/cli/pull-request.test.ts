@@ -149,7 +149,9 @@ describe('the diff of an output directory', () => {
     writePair({ lines: 'advert_int 2' });
     await translate();
     write({ 'new/out/migrate.sh': read('new/out/migrate.sh').replace('enable --now pcsd', 'start pcsd') });
-    expect((await kp2pcm(['diff', 'old/out', 'new/out'])).stdout).toContain('Script code has changed in migrate.sh.');
+    expect((await kp2pcm(['diff', 'old/out', 'new/out'])).stdout).toContain(
+      'Script code has changed in migrate.sh.',
+    );
   });
 
   it('is collapsed, except for MIGRATION.md and migrate.sh', async () => {

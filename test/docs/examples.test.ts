@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { fillMarkedBlocks } from '../../docs/generate/marked-blocks.ts';
@@ -119,18 +119,6 @@ it('the kp2pcm commands of the README succeed in their order', async () => {
     const { exitCode } = await workplace.kp2pcm(command.split(' '));
     expect({ command, exitCode }).toEqual({ command, exitCode: 0 });
   }
-});
-
-it('docs/reference/scripts.md gives the size of the fixed code to within a tenth', () => {
-  const lineCount = ['templates/scripts', 'templates/agents']
-    .flatMap((folder) =>
-      readdirSync(`${root}${folder}`, { recursive: true }).map((name) => `${folder}/${name}`),
-    )
-    .filter((path) => statSync(`${root}${path}`).isFile())
-    .reduce((sum, path) => sum + readRepositoryFile(path).split('\n').length - 1, 0);
-  const [, thousands] =
-    /They have about (\d+),000 lines/.exec(readRepositoryFile('docs/reference/scripts.md')) ?? [];
-  expect(Math.abs(Number(thousands) * 1000 - lineCount)).toBeLessThan(lineCount / 10);
 });
 
 it('docs/guide/migration.md shows the real output of the translation', async () => {

@@ -65,7 +65,11 @@ export function readScriptToRun(
     return `'${reading}' cannot be read: ${describeSystemError(error)}`;
   }
   const origin = /^# (?:.*\. )?(?:Written|Made) by kp2pcm .*/m.exec(text)?.[0];
-  if (origin === undefined || !/^#!.*bash\n/.test(text) || !/KP_SSH|^ssh_options=|^LIBRARY_SHA256=/m.test(text))
+  if (
+    origin === undefined ||
+    !/^#!.*bash\n/.test(text) ||
+    !/KP_SSH|^ssh_options=|^LIBRARY_SHA256=/m.test(text)
+  )
     return `'${given}' is not a migrate.sh, check.sh, rollback.sh or backup.sh of kp2pcm`;
   for (const name of siblings) {
     const content = fromNode

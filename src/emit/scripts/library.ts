@@ -1,12 +1,12 @@
 // The fixed code of the scripts, with the optional lines of all plans. No value of a plan reaches this module.
 
+import { agentText } from '../../../templates/agents/index.ts';
 import libraryHead from '../../../templates/library-head.sh?raw';
 import { getScriptPart } from '../../../templates/scripts/index.ts';
 import rollbackSteps from '../../../templates/steps/rollback.sh?raw';
 import { formatVersionWithChecksum, thisBuild } from '../build-identity.ts';
 import type { ScriptName } from '../output-files.ts';
 import { renderTemplate } from '../render.ts';
-import { listAllAgents } from './agent-files.ts';
 import { markAsOptional } from './conditional-code.ts';
 import { listPartsOfScript, type ScriptPart } from './parts.ts';
 
@@ -79,7 +79,7 @@ const renderAgent = ([name, text]: readonly [string, string]): string =>
 export function renderPartsOfMigration(): string {
   return [
     renderParts('migrate.sh'),
-    ...listAllAgents().map(renderAgent),
+    ...Object.entries(agentText).map(renderAgent),
     renderPrintingFunction('rollback.sh'),
     renderPrintingFunction('check.sh'),
     lastLines,

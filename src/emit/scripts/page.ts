@@ -67,9 +67,11 @@ export function collectValuesForScriptHeader(plan: Plan, pcs: PcsDialect) {
     hasFiles: files.length > 0,
     /** The page shows each file that migrate.sh installs, except for the agents, which the library has. */
     files: files.filter((file) => !findAgentOfFile(file)).map((file) => formatFileForScript(plan, file)),
-    agents: files.flatMap(({ path, mode, content }) => {
-      const agent = findAgentOfFile({ content });
-      return agent === undefined ? [] : { path, mode, printer: nameFunctionOfAgent(agent) };
+    agents: files.flatMap((file) => {
+      const agent = findAgentOfFile(file);
+      return agent === undefined
+        ? []
+        : { path: file.path, mode: file.mode, printer: nameFunctionOfAgent(agent) };
     }),
   };
 }

@@ -82,7 +82,8 @@ it('the page writes scripts for the nodes that need no library', () => {
 });
 
 it('the page finds its library through a link, and in a directory whose name awk could take for a variable', () => {
-  const commands = 'mkdir a=b; mv *.sh a=b; ln -s a=b/migrate.sh link; bash link --help; bash a=b/migrate.sh --help';
+  const commands =
+    'mkdir a=b; mv *.sh a=b; ln -s a=b/migrate.sh link; bash link --help; bash a=b/migrate.sh --help';
   const { stdout } = runBash({ 'migrate.sh': page, [libraryName]: library }, '-c', commands);
   expect(stdout.match(/^usage: /gm)).toHaveLength(2);
 });
@@ -91,7 +92,9 @@ it('kp2pcm run carries the library', () => {
   const { cwd } = runBash({ 'migrate.sh': page, [libraryName]: library }, '-c', ':');
   const script = readScriptToRun(['migrate.sh'], { cwd, env: {}, stdin: {}, stdout: {}, stderr: {} });
   expect(script.nodes).toEqual(['lb1', 'lb2']);
-  expect(Buffer.from(script.start.files[`script/${libraryName}`], 'latin1').toString() === library).toBe(true);
+  expect(Buffer.from(script.start.files[`script/${libraryName}`], 'latin1').toString() === library).toBe(
+    true,
+  );
 });
 
 const addCommand = (text) => text.replace(/^(?:exec awk|set -euo pipefail$)/m, 'echo edited\n$&');

@@ -55,7 +55,8 @@ export const omitBuildIdentity = (script: string): string =>
  */
 export function identifyForm(form: Form): Files {
   const files = translateForm(form);
-  const [, features = ''] = /^USES=\(([^)]*)/m.exec(files.find(({ name }) => name === 'migrate.sh')?.text ?? '') ?? [];
+  const [, features = ''] =
+    /^USES=\(([^)]*)/m.exec(files.find(({ name }) => name === 'migrate.sh')?.text ?? '') ?? [];
   return files.map(({ name, text }) => ({
     name,
     text: omitBuildIdentity(name === libraryName ? selectCode(text, features.split(/\s+/)) : text),

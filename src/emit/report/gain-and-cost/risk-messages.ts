@@ -2,6 +2,7 @@ import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.t
 import { riskFindings } from '../../../diagnostics/risk-findings.ts';
 import { nodeRiskFindings } from '../../../keepalived/node-risk-findings.ts';
 import type { Plan } from '../../../plan/plan.ts';
+import { findWarnings } from '../../../plan/warnings.ts';
 import { joinWithAnd } from '../../../text/phrases.ts';
 import { quoteYaml } from '../../escaped-text.ts';
 import { createCommandMasker } from '../../masked-commands.ts';
