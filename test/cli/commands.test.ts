@@ -1,7 +1,7 @@
 import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { catalogue } from '../../src/diagnostics/catalogue.ts';
-import { generatedFileNames } from '../../src/emit/output-files.ts';
+import { generatedFileNames, libraryName } from '../../src/emit/output-files.ts';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
 const { write, path, kp2pcm } = useTemporaryDirectory();
@@ -16,9 +16,10 @@ describe('kp2pcm -o', () => {
     expect(readdirSync(path('migration')).sort()).toEqual(
       [...generatedFileNames, 'kp2pcm.sha256', '.gitattributes'].sort(),
     );
-    for (const name of generatedFileNames) {
-      const printed = await kp2pcm(['--emit', name, 'lb1.conf', 'lb2.conf']);
-      expect(readFileSync(path('migration', name), 'utf8')).toBe(printed.stdout);
+    for (const name of generatedFileNames.filter((one) => one !== libraryName)) {
+      const { stdout: printed } = await kp2pcm(['--emit', name, 'lb1.conf', 'lb2.conf']);
+      const expected = name === 'migrate.sh' ? printed.split(/^# === /m)[0] : printed;
+      expect(readFileSync(path('migration', name), 'utf8')).toBe(expected);
     }
     expect(statSync(path('migration', 'migrate.sh')).mode & 0o111).toBe(0o111);
   });

@@ -23,7 +23,7 @@ describe.each(commandNames)('the help of %s', (command) => {
   test('lists every option that the command accepts', async () => {
     const accepted = listCommandOptions(command).map(({ flags }) => flags);
     const listed = [...(await readOptionDescriptions(command)).keys()].filter(
-      (flags) => !/--(?:help|version)$/.test(flags),
+      (flags) => !/--(?:help|version|library-checksum)$/.test(flags),
     );
     expect(listed).toEqual(accepted);
   });

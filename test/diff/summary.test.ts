@@ -138,7 +138,7 @@ describe('the summary of kp2pcm diff', () => {
     ) as [Plan, Plan];
     const sentences = summarizeChanges(before, after, comparePlans(before, after));
     expect(sentences.filter((sentence) => /priorit|node2/.test(sentence))).toEqual([
-      'The priority of VI_WEB is now 160 on lb1 (was 150).',
+      'The priority of VI_WEB is now 160 on lb1 (was 150). The group stays active on node2.',
       "node2 is assumed: only one node's configuration is given, and the names and priorities of its peers are not known.",
     ]);
   });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { renderPlanPage } from '../../../src/emit/scripts/plan-page.ts';
 import { planNodes } from '../../memory-tree.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
+import { renderPage } from '../script-text/page-of-plan.ts';
 import { renderReportText, renderRunbookText } from './sample-reports.ts';
 
 const { plan: unprotected } = planNodes(renderVrrpPair());
@@ -26,7 +26,7 @@ test('events with equal figures share a row', () => {
 });
 
 test('the first page promises one active side only if quorum decides', () => {
-  const readPage = (plan: typeof withDevice) => renderPlanPage(plan).text.replaceAll(/\n# +/g, ' ');
+  const readPage = (plan: typeof withDevice) => renderPage(plan).replaceAll(/\n# +/g, ' ');
   expect(readPage(withDevice)).toContain('only the side with quorum keeps the VIPs');
   expect(readPage(unprotected)).toContain('activates all VIPs (split brain)');
 });

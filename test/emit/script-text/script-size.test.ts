@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { libraryName } from '../../../src/emit/output-files.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { getFixturePlan } from '../../docs/fixture-plans.ts';
@@ -7,12 +6,11 @@ import { planNodes, translateSingleFile } from '../../memory-tree.ts';
 import { forms } from '../../nodes/gate/forms.ts';
 import { translateForm } from '../../nodes/gate/scripts.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
+import { renderPage } from './page-of-plan.ts';
 
 const countLines = (text: string) => text.split('\n').length - 1;
 
 const renderMigrateScript = (plan: Plan) => renderMigrationScripts(plan, ['migrate.sh'])[0]?.text ?? '';
-
-const renderPage = (plan: Plan) => renderMigrationScripts(plan, ['migrate.sh', libraryName])[0]?.text ?? '';
 
 /** Returns the first page without print_assumed_settings, which only repeats keepalived.conf. */
 const renderPlanSpecificSection = (plan: Plan) =>

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { isAboutData } from '../../../src/emit/report/gain-and-cost/risks.ts';
 import { judgePlan } from '../../../src/emit/report/gain-and-cost/verdict.ts';
-import { renderPlanPage } from '../../../src/emit/scripts/plan-page.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import type { Plan } from '../../../src/plan/plan.ts';
 import { parseCompanion } from '../../companion/companion-of.ts';
@@ -10,12 +9,13 @@ import { planNodes } from '../../memory-tree.ts';
 import { judgeNodes } from '../../obstacles/judged-nodes.ts';
 import { renderVrrpPair } from '../../vrrp-instance.ts';
 import { renderReportText } from '../report/sample-reports.ts';
+import { renderPage } from './page-of-plan.ts';
 
-const readFirstLines = (plan: Plan): string => renderPlanPage(plan).text.split('\n', 20).join('\n');
+const readFirstLines = (plan: Plan): string => renderPage(plan).split('\n', 20).join('\n');
 /** Returns the lines before the usage as one line, because a sentence can be wrapped anywhere. */
 const readSummary = (plan: Plan): string =>
-  renderPlanPage(plan)
-    .text.replace(/\n# Run as root.*/s, '')
+  renderPage(plan)
+    .replace(/\n# Run as root.*/s, '')
     .replaceAll(/(?:\n#| )+/g, ' ');
 const planVips = (count: number): Plan =>
   planNodes(renderVrrpPair({ addresses: Array.from({ length: count }, (_, at) => `192.0.2.${at + 10}/24`) }))
@@ -25,7 +25,7 @@ it.each([
   ['', 'bash migrate.sh --install\n'],
   ['use_vmac', 'bash migrate.sh --install --accept-new-mac\n'],
 ])('the command to run has the option that a pair with %j requires', (lines, command) => {
-  expect(renderPlanPage(planNodes(renderVrrpPair({ lines })).plan).text).toContain(command);
+  expect(renderPage(planNodes(renderVrrpPair({ lines })).plan)).toContain(command);
 });
 
 it('the first 20 lines of each migrate.sh have all rows, and say whether not to run it', () => {

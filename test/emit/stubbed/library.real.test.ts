@@ -97,6 +97,17 @@ it('kp2pcm run carries the library', () => {
   );
 });
 
+it.each(['bash <(cat migrate.sh) --dry-run', 'cat migrate.sh | bash -s -- --dry-run'])(
+  'nothing runs with %s',
+  (command) => {
+    expect(runBash({ 'migrate.sh': whole }, '-c', command)).toMatchObject({
+      status: 1,
+      stdout: '',
+      stderr: expect.stringContaining('The script cannot run from a pipe.'),
+    });
+  },
+);
+
 const addCommand = (text) => text.replace(/^(?:exec awk|set -euo pipefail$)/m, 'echo edited\n$&');
 
 it.each([

@@ -98,7 +98,7 @@ describe.runIf(requireRoot('namespaces') && requireTool('ip'))('the state of all
     const { world, folder } = createWorld();
     const { output } = world.callScriptFunctions(
       'migrate.sh',
-      `${prelude}; run() { echo "$*"; }; forget_earlier_migration`,
+      `${prelude}; run() { echo "$*"; }; keepalived_nodes=lb1; end_standby_of_earlier_migration() { :; }; forget_earlier_migration`,
     );
     expect(listFiles(folder)).toEqual(foreignFiles);
     expect(output.match(/(?<=--refresh --resource our-).*/g)?.sort()).toEqual([...agents].sort());

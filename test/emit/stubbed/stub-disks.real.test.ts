@@ -68,7 +68,7 @@ it.each([
   ['migrate.sh', 'run_hook before_update'],
 ])('the %s of a plan without a disk removes the drop-ins of an earlier plan', (script, call) => {
   world = new StubWorld(planNodes(renderVrrpPair({}), { agents: 'standard' }).plan);
-  world.editScript(script, /(?<=for file in )\/etc\/systemd\/system/, '$STUB_WORLD/units');
+  world.editScript(script, /(?<=for file in )\/etc\/systemd\/system(?=\/\*)/, '$STUB_WORLD/units');
   world.editScript(script, /set -- "\$STUB_WORLD\/files\/\$STUB_NODE\$1"/, ':');
   const files = ['keepalived.service.d/kp2pcm-disk', 'smbd.service.d/kp2pcm-disk', 'smbd.service.d/other'];
   for (const file of files) world.writeFile(`units/${file}.conf`, '');

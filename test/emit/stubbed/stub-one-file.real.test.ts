@@ -95,15 +95,6 @@ describe('migrate.sh without the other scripts', () => {
       expect(world.readFile(path)).toMatch(/^KEEPALIVED_UNIT=vrrp\.service$/m);
   });
 
-  it('stops in preflight if bash reads it from a pipe', () => {
-    const world = simulateNodesWithOneScript(pair);
-    world.writeFile('piped', 'bash <(cat "$STUB_WORLD/scripts/migrate.sh") --step preflight,cutover --yes\n');
-    const { status, output } = world.runScript('../piped', []);
-    expect(status).toBe(1);
-    expect(output).toContain('The script cannot run from a pipe.');
-    expect(world.listChangingCommands()).toEqual([]);
-  });
-
   it('reproduces rollback.sh and check.sh byte for byte, even if a value looks like a section heading', () => {
     const lookalike = '\nCLUSTER_NAME=x\n# === run ===\nexit\n# Written by kp2pcm from\n';
     const hostile: Plan = {

@@ -12,8 +12,10 @@ const pair = renderVrrpPair({
 let world: StubWorld;
 afterEach(() => world.remove());
 
+const lastStepOfRollback = `eval "$(declare -f main | sed '1,/forget_cluster/d; /finish_rollback/,$d')"`;
+
 it.each([
-  ['rollback.sh', true, 'reachable_nodes=(lb2)\nremove_pacemaker_drop_ins_of_services'],
+  ['rollback.sh', true, `reachable_nodes=(lb2)\n${lastStepOfRollback}`],
   ['migrate.sh', false, 'left_units=haproxy\nreenable_units_removed_from_plan'],
 ] as const)(
   '%s removes the drop-ins of Pacemaker and of kp2pcm from a unit that the cluster no longer manages',

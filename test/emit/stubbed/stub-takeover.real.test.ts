@@ -152,7 +152,8 @@ describe('a pair without vrrp_strict in its plan', () => {
   it('has its VIP removed from Keepalived’s leftover nftables set when Pacemaker takes over', () => {
     const world = simulateNodes(plan, pair);
     world.writeFile('nft-lb2', renderRuleset());
-    const commands = 'find_this_node; find_reachable_nodes; remove_unplanned_drop_rules';
+    const commands =
+      'find_this_node; find_reachable_nodes\nfind_state_of_cutover() { :; }; check_adopted_vips() { exit 0; }; run_cutover_step';
     world.callScriptFunctions('migrate.sh', commands);
     expect(world.listCalls('nft').filter(({ words }) => words[0] === 'delete')).toMatchObject([
       { node: 'lb2', words: ['delete', 'element', 'ip', 'keepalived', 'vips', '{ 192.0.2.1 }'] },

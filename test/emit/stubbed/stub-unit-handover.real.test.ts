@@ -28,8 +28,9 @@ const listChangesOfUnits = (): string[] =>
 
 it('migrate.sh disables a unit that the backup does not list, and rollback.sh enables it only on that node', () => {
   const prepare = 'reachable_nodes=(lb1 lb2); mkdir -p "$WORK_DIR"';
+  const afterHandover = 'find_state_of_cutover() { :; }; check_adopted_vips() { exit 0; }; run_cutover_step';
   answerOnNodes('UnitFileState=disabled', 'UnitFileState=enabled');
-  expect(world.callScriptFunctions('migrate.sh', `${prepare}\nhand_units_over_to_pacemaker`).status).toBe(0);
+  expect(world.callScriptFunctions('migrate.sh', `${prepare}\n${afterHandover}`).status).toBe(0);
   answerOnNodes('UnitFileState=disabled', 'UnitFileState=disabled');
   expect(world.callScriptFunctions('rollback.sh', `${prepare}\nreenable_systemd_units`).status).toBe(0);
   expect(listChangesOfUnits()).toEqual(['lb2: disable haproxy', 'lb2: enable --now haproxy']);
