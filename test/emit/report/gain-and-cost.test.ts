@@ -52,9 +52,10 @@ describe('the section "Verdict"', () => {
     const plan = planPair(instance, options);
     const listCosts = (one: Plan) => summarizeGainAndCost(one).costs.map((label) => label.split(' +')[0]);
     const { losses } = buildGainAndCostSection(plan);
-    const remaining = listCosts(plan).filter((_cost, index) => !losses[index]?.includes('--agents fast'));
-    expect(readOpening(plan).split('`--agents fast` avoids')).toHaveLength(count + 1);
-    expect(listCosts(planPair(instance, { ...options, agents: 'fast' }))).toEqual(remaining);
+    const fastCosts = listCosts(planPair(instance, { ...options, agents: 'fast' }));
+    expect(losses.findIndex((text) => text.startsWith('`--agents fast` avoids'))).toBe(count || -1);
+    expect(listCosts(plan).filter((cost) => !fastCosts.includes(cost))).toHaveLength(count);
+    expect(fastCosts).toHaveLength(listCosts(plan).length - count);
   });
 
   it('lists the failback as a cost, except with nopreempt or in the fast profile', () => {

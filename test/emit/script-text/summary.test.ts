@@ -107,9 +107,12 @@ it.each([
   expect(readSummary(planNodes(renderVrrpPair({ before }), { lvs }).plan)).toMatch(text);
 });
 
-it('the report names --agents fast only if that saves a second or more', () => {
-  expect(renderReportText(planVips(4))).not.toMatch(/--agents/);
-  expect(renderReportText(planVips(12))).toContain('--agents fast');
+it('the report names --agents fast once, after the costs that it removes', () => {
+  const report = renderReportText(planVips(4));
+  expect(report).toMatch(
+    /At a planned stop.* At a failback.*stayed up\. `--agents fast` avoids these costs\. The end of/,
+  );
+  expect(report.match(/--agents/g)).toHaveLength(1);
 });
 
 it('the report names each program of kp2pcm that a plan installs', () => {

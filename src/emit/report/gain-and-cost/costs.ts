@@ -20,7 +20,7 @@ import {
 /** Lists the events in which this cluster is slower than Keepalived, or in which it is down although Keepalived was not. */
 export function listLossesOfAvailability(plan: Plan): Point[] {
   return [
-    ...listSlowerEvents(plan),
+    ...listLossesByEvent(plan).flat(),
     ...listCostsOfServices(plan),
     ...listPolledLinks(plan),
     ...listSlowIpv6Moves(plan),
@@ -31,18 +31,17 @@ export function listLossesOfAvailability(plan: Plan): Point[] {
   ];
 }
 
-/** Returns the sentences about the losses of availability, and names `--agents fast` after each one that it removes. */
+/** Returns the sentences about the losses of availability. Those that `--agents fast` removes stand together. */
 export function describeLossesWithRemedy(plan: Plan): string[] {
-  // The first word of a label names the event. The rest depends on the downtime.
-  const getEvent = ({ label }: Point): string => label.replace(/ .*/, '');
-  const remaining = new Set(listSlowerEvents({ ...plan, agents: 'fast' }).map(getEvent));
+  const remaining = listLossesByEvent({ ...plan, agents: 'fast' });
   const removed = [
-    ...listSlowerEvents(plan).filter((loss) => !remaining.has(getEvent(loss))),
+    ...listLossesByEvent(plan).flatMap((losses, event) => (remaining[event]?.length ? [] : losses)),
     ...(profileOf(plan) === 'fast' ? [] : [...listPolledLinks(plan), ...listSlowIpv6Moves(plan)]),
-  ];
-  return listLossesOfAvailability(plan).map(({ text }) =>
-    removed.some((loss) => loss.text === text) ? `${text} \`--agents fast\` avoids this cost.` : text,
-  );
+  ].map(({ text }) => text);
+  const all = listLossesOfAvailability(plan).map(({ text }) => text);
+  if (removed.length === 0) return all;
+  const remedy = `\`--agents fast\` avoids ${removed.length > 1 ? 'these costs' : 'this cost'}.`;
+  return [...removed, remedy, ...all.filter((text) => !removed.includes(text))];
 }
 
 function listSlowIpv6Moves(plan: Plan): Point[] {
@@ -92,7 +91,8 @@ function listPolledLinks(plan: Plan): Point[] {
   );
 }
 
-function listSlowerEvents(plan: Plan): Point[] {
+/** Returns one list for each event, which is empty unless that event costs more than with Keepalived. */
+function listLossesByEvent(plan: Plan): Point[][] {
   const events = estimatePossibleEvents(plan);
   if (!events) return [];
   const { stop, failback, failedWeightedCheck, death, lostLink, splitBrainEnds } = events;
@@ -107,7 +107,7 @@ function listSlowerEvents(plan: Plan): Point[] {
   const isDeathSlower =
     death.pacemakerMs - death.keepalivedMs >= (plan.cluster.quorumDevice ? 50 : negligibleMs);
   return [
-    ...pointIf(
+    pointIf(
       death.movesVips && (deviceTime !== '' || isDeathSlower),
       death.pacemakerMs > death.keepalivedMs
         ? `failover +${formatSeconds(death.pacemakerMs - death.keepalivedMs)}`
@@ -115,22 +115,22 @@ function listSlowerEvents(plan: Plan): Point[] {
       `When the active node dies${isLinkLikeDeath ? ' or loses its link' : ''}, the VIPs are down for up to ${formatSeconds(death.pacemakerMs)}` +
         `${deviceTime} instead of ${formatSeconds(death.keepalivedMs)}.`,
     ),
-    ...pointIf(
+    pointIf(
       lostLink.movesVips && !isLinkLikeDeath && lostLink.pacemakerMs >= lostLink.keepalivedMs + negligibleMs,
       `lost link +${formatSeconds(lostLink.pacemakerMs - lostLink.keepalivedMs)}`,
       `When the active node loses its link, the VIPs are down for up to ${formatSeconds(lostLink.pacemakerMs)} instead of ${formatSeconds(lostLink.keepalivedMs)}.`,
     ),
-    ...pointIf(
+    pointIf(
       stop.movesVips && stop.pacemakerMs >= stop.keepalivedMs + negligibleMs,
       `stop +${formatSeconds(stop.pacemakerMs - stop.keepalivedMs)}`,
       `At a planned stop, the downtime is ${formatDowntime(stop.pacemakerMs)} instead of ${formatDowntime(stop.keepalivedMs)}.`,
     ),
-    ...pointIf(
+    pointIf(
       preemptions.length > 0,
       `${failback.movesVips ? 'failback' : 'weighted check'} +${preemption}`,
       `At ${preemptions.map(({ name }) => name).join(' or ')}, the VIPs are down for ${preemption}. With Keepalived, they stayed up.`,
     ),
-    ...pointIf(
+    pointIf(
       splitBrainEnds.movesVips,
       `end of split brain +${formatSeconds(splitBrainEnds.pacemakerMs)}`,
       `The end of a split brain now causes a downtime of up to ${formatSeconds(splitBrainEnds.pacemakerMs)}.`,
