@@ -1,7 +1,8 @@
-# The steps follow. `run` runs a command on this node, and `on_all` on every node. Any failure ends the script.
-# After a change to a unit, the script also runs systemctl daemon-reload or systemctl reset-failed.
+# The steps follow. `run` runs a command on this node, and `on_all` on every node, through ssh. A failure ends the
+# script. After a change to a unit come systemctl daemon-reload or systemctl reset-failed. A call without a comment only
+# tests, waits, or records the progress in /var/lib/kp2pcm/, unless it is a function of this page.
 
-# 1. Test the nodes, their ports, keepalived.conf and the VIPs, and run each of your checks once. This changes nothing.
+# 1. Test the nodes, their ports, keepalived.conf and the VIPs. This changes nothing, but runs each of your checks.
 run_preflight_step() { check_nodes_and_plan; }
 
 # 2. After the question, rollback.sh is written beside this script. /var/lib/kp2pcm/ on every node gets the scripts,
@@ -14,7 +15,7 @@ run_prepare_step() {
   # An update keeps a copy of the file that ldirectord has loaded.
   copy_loaded_ldirectord_files
 #end
-  if has_option install; then install_packages; fi # apt-get install or dnf install, which upgrade nothing
+  if has_option install; then install_packages; fi # apt-get install or dnf install, for missing packages
   on_all systemctl enable --now pcsd.service
   begin_installation # Starts a new list of the installed files, for check.sh.
 #if command-secrets
@@ -90,11 +91,12 @@ run_cluster_step() {
     on_all node_keep_ring_id_in_memory # Links the ring ID in /var/lib/corosync/ to /run, in case the disk fails.
     on_all systemctl restart kp2pcm-own-address.service
   fi
-  enable_cluster_at_boot # pcs cluster enable, only for our own cluster
+  enable_cluster_at_boot # pcs cluster enable, if our own cluster is not enabled yet
 #if watchdog
-  # Unless sbd is set up: systemctl stop pacemaker; systemctl stop corosync; systemctl disable sbd; watchdog() above;
-  # pcs cluster start. The former settings are kept as sbd.before-kp2pcm. Unless the cluster is yours, this also writes
-  # /etc/systemd/system/sbd.service.d/kp2pcm.conf and /etc/systemd/system/corosync-qdevice.service.d/kp2pcm.conf.
+  # Unless sbd is set up: systemctl stop pacemaker; systemctl stop corosync; the drop-ins below; a copy of the settings
+  # as sbd.before-kp2pcm; watchdog() above; pcs cluster start, which arms the watchdog. An interrupted setup is first
+  # undone with systemctl disable sbd. Our own cluster gets the drop-in /etc/systemd/system/sbd.service.d/kp2pcm.conf,
+  # and with a quorum device also /etc/systemd/system/corosync-qdevice.service.d/kp2pcm.conf.
   restart_cluster_with_sbd
 #end
 }
@@ -102,7 +104,7 @@ run_cluster_step() {
 # 5. Load the plan in one piece. In maintenance mode, Pacemaker starts and stops nothing.
 run_configure_step() {
 #if watchdog
-  # With this pcs resource op defaults, a failed stop fences no node until the end of step 6.
+  # Sets on-fail=block for stops with pcs resource op defaults, so that a failed stop fences no node until step 6 ends.
   block_failed_stops
 #end
   if is_update; then # The cluster runs an earlier plan.
@@ -129,7 +131,7 @@ run_configure_step() {
     copy_cib "$NEW_CIB" # After an interrupted rollback, cibadmin --delete-all first removes the earlier plan.
     if ! is_plan_loaded; then
       run env CIB_file="$NEW_CIB" crm_attribute --type crm_config --name maintenance-mode --update true
-      build_configuration     # Runs plan() above on that file. A cluster of your own keeps its properties.
+      build_configuration     # Runs plan() above with pcs -f. A cluster of your own keeps its properties.
       check_new_configuration # crm_verify and crm_simulate
 #if secrets
       # This copy is deleted after the next command.
@@ -149,6 +151,7 @@ run_configure_step() {
 #if watchdog
   # After a rollback, crm_attribute sets stonith-watchdog-timeout again.
   restore_watchdog_wait
+  # Removes that default, but only in an update whose --step leaves out step 6.
   unblock_failed_stops_after_change
 #end
 }
@@ -156,6 +159,7 @@ run_configure_step() {
 # 6. Cut over. A killed Keepalived leaves its VIPs up, and Pacemaker starts them where they are.
 run_cutover_step() {
 #if watchdog
+  # As in step 5, unless that default is still set.
   block_failed_stops
 #end
   find_state_of_cutover
@@ -166,7 +170,7 @@ run_cutover_step() {
     check_nfs_disks_again
 #end
 #if ganesha
-    # Records the server's host name for all nodes, and links /var/lib/nfs/ganesha to any shared disk.
+    # Records the server's host name on all nodes. On the active one, links /var/lib/nfs/ganesha to any shared disk.
     share_ganesha_state
 #end
 #if primary
@@ -201,6 +205,7 @@ run_cutover_step() {
     begin_handover # A failure from here to finish_handover runs systemctl enable keepalived where that is safe.
     on_all systemctl disable "$KEEPALIVED_UNIT"
     # Runs systemctl kill keepalived with SIGSTOP and SIGKILL, under a temporary Restart=no in /run/systemd/system/.
+    # attrd_updater passes the order on, in case a connection breaks.
     kill_keepalived_on_all_nodes_or_none
 #if nfs-server
     # systemctl disable nfs-server. Only on a standby node: systemctl stop nfs-server rpc-statd. For the locks of NFS 3,
@@ -223,7 +228,7 @@ run_cutover_step() {
     adopt_checks_after_late_start
 #end
     run crm_attribute --type crm_config --name maintenance-mode --update false
-    finish_handover
+    finish_handover # Removes that Restart=no.
   fi
   remove_unplanned_drop_rules # nft delete element or ipset del, for what the killed Keepalived has left
 #if user-scripts
@@ -232,8 +237,8 @@ run_cutover_step() {
 #if unit-handover
   # Runs systemctl disable UNIT for each service of the plan, which keeps running.
   # /etc/systemd/system/UNIT.d/51-kp2pcm.conf keeps its Restart=, links in /usr/local/lib/systemd/system/ keep its
-  # aliases, and a drop-in in /run/systemd/system/ stops it after Pacemaker. The drop-ins of an earlier plan are
-  # deleted.
+  # aliases, and a drop-in in /run/systemd/system/ makes a shutdown stop it after Pacemaker. The drop-ins of an earlier
+  # plan are deleted.
   hand_units_over_to_pacemaker
 #end
 #if nfs-server
@@ -259,7 +264,7 @@ run_cutover_step() {
   check_adopted_vips
   run cibadmin --delete-all --force --xpath '//rsc_location[starts-with(@id,"kp-cutover-")]'
   wait_until_idle
-  on_all systemctl mask "$KEEPALIVED_UNIT" || true # A reinstalled package would start it. A unit in /etc has no mask.
+  on_all systemctl mask "$KEEPALIVED_UNIT" || true # This fails if the unit file is in /etc. It then stays disabled.
 #if watchdog
   # cibadmin --delete-all removes the operation default of block_failed_stops.
   unblock_failed_stops_or_exit
