@@ -64,10 +64,10 @@ declare -A hooks=(
   [after_update]=''             # Both patches are applied, and the groups are still pinned.
 
   # rollback.sh
-  [rollback_checks]=''     # Nothing has been changed yet.
-  [displaced_group]=''     # During those checks. Prints a group whose move would let the notify scripts run.
-  [ipv6_placeholder]=''    # On a node, an IPv6 VIP has been added to lo. Gets the VIP and its interface.
-  [stays_out]=''           # Gets one of the other nodes, and succeeds if Keepalived must not start there.
+  [rollback_checks]=''  # Nothing has been changed yet.
+  [displaced_group]=''  # During those checks. Prints a group whose move would let the notify scripts run.
+  [ipv6_placeholder]='' # On a node, an IPv6 VIP has been added to lo. Gets the VIP and its interface.
+  [stays_out]=''        # Gets one of the other nodes, and succeeds if Keepalived must not start there.
 
   # A step of migrate.sh is about to begin, also without preflight. These checks change nothing.
   [prepare_checks]='' [cluster_checks]='' [configure_checks]='' [cutover_checks]=''

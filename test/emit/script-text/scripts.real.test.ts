@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import { selectCode } from '../../../src/emit/scripts/conditional-code.ts';
 import { renderMigrationScripts } from '../../../src/emit/scripts/scripts.ts';
 import { runsEverything } from '../../all-inputs.ts';
 import { selectInputsCoveringAllFeatures } from '../../cover.ts';
@@ -61,6 +62,23 @@ describe('the generated scripts', () => {
   it.skipIf(!requireTool('shfmt'))('are formatted as "shfmt -i 2 -ci" formats them', () => {
     expect(runLinterOnScripts(names, 'shfmt', '-i', '2', '-ci', '-d')).toBe('');
   });
+
+  // shfmt aligns the comments of neighbouring lines, and the features decide which lines are neighbours.
+  it.skipIf(!requireTool('shfmt')).each(['migrate.sh', 'rollback.sh'])(
+    'have that format in the steps of %s with each feature',
+    (name) => {
+      const steps = readFileSync(new URL(`steps/${name}`, templates), 'utf8');
+      const features = [...new Set(steps.match(/(?<=^#if ).*/gm))];
+      const input = [[], features, ...features.map((one) => [one])]
+        .map((some) => selectCode(steps, some))
+        .join('\n');
+      expect(features.length).toBeGreaterThan(9);
+      expect(spawnSync('shfmt', ['-i', '2', '-ci', '-d'], { input, encoding: 'utf8' })).toMatchObject({
+        status: 0,
+        stdout: '',
+      });
+    },
+  );
 
   it.skipIf(!requireTool('pyflakes3'))('contain Python programs that pass pyflakes', () => {
     const files = ['scripts', 'agents/parts'].flatMap((folder) =>
