@@ -5,7 +5,7 @@ import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Plan, PlanBody } from '../../plan/plan.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
-import { guessLeadOfPeers, translateNopreemptToStickiness } from '../model/scores.ts';
+import { computePreemptDelays, guessLeadOfPeers, translateNopreemptToStickiness } from '../model/scores.ts';
 import { computeWeightRange, getEffectiveTrackEntries } from '../model/tracking.ts';
 
 /**
@@ -79,6 +79,11 @@ function hasDisabledWeights({ source }: MovingGroup): boolean {
   );
 }
 
+/** True if the plan copies a preempt_delay to a peer. Preflight does not compare the length of that delay. */
+function assumesDelayOfPeer(group: MovingGroup): boolean {
+  return computePreemptDelays(group).length > 0 && guessLeadOfPeers(group) <= 0;
+}
+
 const [preempting, anyMode] = ['preempt, preempt_delay', 'preempt, preempt_delay, nopreempt'];
 
 /** setting-differences.sh reads these settings. It accepts a peer that fits one range and one of its modes. */
@@ -111,13 +116,16 @@ function createListerOfPriorities(group: MovingGroup): (instance: VrrpInstance) 
       ...(value > reach ? [range(1, value - reach, preempting)] : []),
     ];
   }
+  if (hasWeights && assumesDelayOfPeer(group)) return () => ['and weights (with a known delay)'];
   const lead = guessLeadOfPeers(group);
   const gap = findLargestEquivalentGap(weights);
   return ({ priority: { value } }) => {
-    if (lead < 0) return [range(value - gap, value - 1, anyMode)];
+    // Weights let any peer preempt, so its mode counts even if its priority is not higher.
+    if (lead < 0) return [range(value - gap, value - 1, hasWeights ? 'preempt' : anyMode)];
     if (lead > 0) return [range(value + 1, value + gap, 'preempt')];
+    if (hasWeights) return [range(value, value, 'preempt')];
     // With equal scores there is no failback, and neither is there to a higher peer with nopreempt.
-    return [range(value, value, preempting), ...(hasWeights ? [] : [range(value, highest, 'nopreempt')])];
+    return [range(value, value, preempting), range(value, highest, 'nopreempt')];
   };
 }
 
@@ -135,6 +143,7 @@ function findOpenQuestion(group: MovingGroup): string | undefined {
     findImpliedLead(instance, 1, true) === lead &&
     (lead < 0 || (instance.preemptDelayMs.value === 0 && instance.priority.value < ownerPriority - 1));
   if (lead === 0 || !instances.every(isImplied)) return `which node ${group.id} prefers`;
+  if (weights.length > 0 && assumesDelayOfPeer(group)) return `the preempt_delay of the peer in ${group.id}`;
   // Priorities are usually round numbers, so the peer is at least as far away as the next multiple of 10.
   const usualGap = 10 - ((260 + lead * (instances[0]?.priority.value ?? 0)) % 10);
   return weights.length > 1 || findLargestEquivalentGap(weights) < usualGap ? aboutWeights : undefined;

@@ -55,7 +55,7 @@ describe('preflight, for a plan made from one keepalived.conf,', () => {
       vrrp_instance STANDBY
       {
       \tpriority\t100 # lower
-        state BACKUP\nnopreempt\ninterface eth0\nvirtual_router_id 1
+        state BACKUP\ninterface eth0\nvirtual_router_id 1
         virtual_ipaddress { 192.0.2.9\n192.0.2.1/24 }
         unicast_src_ip 10.0.0.2\nunicast_peer { 10.0.0.1 }\ntrack_script { chk }
         authentication { auth_type PASS\nauth_pass two }
@@ -182,6 +182,23 @@ describe('preflight, for a plan made from one keepalived.conf,', () => {
       }
     },
   );
+
+  it.each([
+    ['state MASTER', 'preempt_delay 45', 110],
+    ['state MASTER', 'nopreempt', 110],
+    ['', 'preempt_delay 45', 120],
+    ['preempt_delay 5', 'preempt_delay 45', 120],
+    ['state MASTER\nstrict_mode\npreempt_delay 5', 'strict_mode', 110],
+  ])('beside %j, reports a peer with %j only if a weight lets it preempt', (own, other, priority) => {
+    const compare = (weight: number) => {
+      const tracked = `track_script {\na weight ${weight}\n}`;
+      return compareWithPeer(
+        { before: scripts, priority: 120, lines: [own, tracked] },
+        { before: scripts, priority, lines: [other, tracked] },
+      );
+    };
+    expect([compare(0), compare(-70)]).toEqual([[], [expect.stringContaining('but the plan assumes')]]);
+  });
 
   it('compares each instance of a sync group, and the weights of the group', () => {
     const render = (state: string, priorities: readonly number[], line = 'track_script {\na weight -20\n}') =>
