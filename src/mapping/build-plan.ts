@@ -246,7 +246,7 @@ function describeSystems({ configurations }: FailoverCluster): Pick<PlanBody, 'u
 
 /** Collects one field, such as `resources`, from the results of all translation rules into a single list. */
 function collectFromTranslationResults<
-  Name extends Exclude<keyof Contribution, 'cluster' | 'hasAllNotifyFiles' | 'advice' | 'unknownAboutPeers'>,
+  Name extends Exclude<keyof Contribution, 'cluster' | 'hasAllNotifyFiles' | 'advice' | 'unknownAboutPeers' | 'assumesHigherPeer'>,
 >(ruleResults: readonly Contribution[], fieldName: Name) {
   return ruleResults.flatMap(
     (part): readonly NonNullable<Contribution[Name]>[number][] => part[fieldName] ?? [],

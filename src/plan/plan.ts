@@ -653,6 +653,8 @@ export interface Plan extends SecretsOfCommands {
   readonly assumedSettings?: readonly { readonly setting: string; readonly node?: string }[];
   /** What the plan depends on although the only given file does not imply it, such as "the order of the peers". */
   readonly unknownAboutPeers?: string;
+  /** True if the plan prefers the peer only because the only given file has state BACKUP and no MASTER. */
+  readonly assumesHigherPeer?: true;
   /** True if there are notify scripts, and kp2pcm was given every script file that they run. Absent otherwise. */
   readonly hasAllNotifyFiles?: true;
   /** The paths of the script files that kp2pcm was not given. */

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { renderVrrpInstance } from '../vrrp-instance.ts';
 import { buildSampleKeepalivedConf, useTemporaryDirectory } from './cli-run.ts';
 
 const { write, kp2pcm, path } = useTemporaryDirectory();
@@ -58,6 +59,17 @@ describe('after migrate.sh, the terminal', () => {
     const [, files = ''] = request.exec((await run('lb1.conf')).stderr) ?? [];
     expect(files).toBe('lb1=lb1.conf lb2=lb2.conf');
     expect((await run(files)).stderr).toMatch(/\nNext: read the script.* --install\n$/);
+  });
+
+  it('offers the run to a lone BACKUP only if its peer is higher, and otherwise a command that leads to it', async () => {
+    const backup = buildSampleKeepalivedConf(100);
+    const master = renderVrrpInstance({ id: 2, priority: 150, lines: 'state MASTER' });
+    write({ 'lb1.conf': backup, 'lb2.conf': backup, 'active.conf': backup + master });
+    const choice =
+      /\nNext: if the peer has no higher priority, give both files \(kp2pcm (.*) > migrate\.sh\)\. Otherwise read .* --install\n$/;
+    const [, files = ''] = choice.exec((await run('lb1.conf')).stderr) ?? [];
+    for (const given of [files, 'active.conf'])
+      expect((await run(given)).stderr).toMatch(/\nNext: read the script.* --install\n$/);
   });
 
   it('puts an open risk before the run', async () => {

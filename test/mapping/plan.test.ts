@@ -204,9 +204,12 @@ describe('with the file of only one node,', () => {
   });
 
   it.each([
-    ['state MASTER\npriority 150\ntrack_script {\na weight -20\n}', undefined],
-    ['state MASTER\npriority 101\ntrack_script {\na weight 2\n}', undefined],
-    ['state BACKUP\npriority 100\ntrack_script {\na weight -20\n}', undefined],
+    ['state MASTER\npriority 150\ntrack_script {\na weight -51\n}', undefined],
+    ['state MASTER\npriority 20\ntrack_script {\na weight -20\n}', undefined],
+    ['state BACKUP\npriority 100\ntrack_script {\na weight -60\n}', undefined],
+    ['state MASTER\npriority 150\ntrack_script {\na weight -50\n}', 'whether the weights move VI_1'],
+    ['state MASTER\npriority 101\ntrack_script {\na weight 2\n}', 'whether the weights move VI_1'],
+    ['state BACKUP\npriority 100\ntrack_script {\na weight -20\n}', 'whether the weights move VI_1'],
     ['state BACKUP\npriority 100\ntrack_script {\na weight 2\n}', 'whether the weights move VI_1'],
     [
       'state MASTER\npriority 150\ntrack_script {\na weight -30\nb weight -30\n}',

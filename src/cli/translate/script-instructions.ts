@@ -61,10 +61,12 @@ export function renderMessagesOfPrintedScript(
 function chooseNextStep(script: string, plan: Plan): string {
   if (listOpenRisks(plan).length > 0 || plan.fates.some(isMissingInclude))
     return `${chooseFirstStep(plan)}. Do not run the script yet.`;
-  if (plan.unknownAboutPeers !== undefined) {
-    const files = plan.nodes.map((_, index) => `lb${index + 1}=lb${index + 1}.conf`).join(' ');
+  const files = plan.nodes.map((_, index) => `lb${index + 1}=lb${index + 1}.conf`).join(' ');
+  if (plan.unknownAboutPeers !== undefined)
     return `give the files of all nodes, because one does not show ${plan.unknownAboutPeers}: kp2pcm ${files} > migrate.sh`;
-  }
   const pageLength = script.split('\n').findIndex((line) => line.startsWith('# Below this line'));
-  return `read the script’s first ${pageLength} lines, and run it as root on a node: bash migrate.sh --install${formatRequiredOption(plan)}`;
+  const run = `read the script’s first ${pageLength} lines, and run it as root on a node: bash migrate.sh --install${formatRequiredOption(plan)}`;
+  return plan.assumesHigherPeer
+    ? `if the peer has no higher priority, give both files (kp2pcm ${files} > migrate.sh). Otherwise ${run}`
+    : run;
 }

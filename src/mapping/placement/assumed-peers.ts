@@ -15,7 +15,7 @@ import { computeWeightRange, getEffectiveTrackEntries } from '../model/tracking.
 export function describeAssumedPeers(
   cluster: FailoverCluster,
   groups: readonly MovingGroup[],
-): Pick<PlanBody, 'assumedSettings' | 'unknownAboutPeers'> {
+): Pick<PlanBody, 'assumedSettings' | 'unknownAboutPeers' | 'assumesHigherPeer'> {
   const peers = cluster.nodes.filter(({ file }) => file === undefined);
   if (peers.length === 0) return {};
   const assumedSettings = groups.flatMap(listSettingsOfPeer);
@@ -27,11 +27,16 @@ export function describeAssumedPeers(
     ...groups.flatMap((group) => findOpenQuestion(group) ?? []),
     ...(hasStaticEntries ? ['the static entries of the peer'] : []),
   ];
+  // Some pairs have state BACKUP on both nodes. A file with a MASTER shows that this pair does not.
+  const assumesHigherPeer = groups.every((group) => guessLeadOfPeers(group) >= 0) && groups.some(failsBackToPeer);
   return {
     assumedSettings: peers.flatMap(({ name: node }) => assumedSettings.map((setting) => ({ setting, node }))),
     ...(unknownAboutPeers !== undefined && { unknownAboutPeers }),
+    ...(assumesHigherPeer && { assumesHigherPeer }),
   };
 }
+
+const failsBackToPeer = (group: MovingGroup): boolean => guessLeadOfPeers(group) > 0;
 
 export function rememberEqualPeer(group: MovingGroup, earlierPlan: Plan | undefined): MovingGroup {
   const earlier = earlierPlan?.instances.find((instance) => instance.group === group.id);
@@ -129,6 +134,9 @@ function createListerOfPriorities(group: MovingGroup): (instance: VrrpInstance) 
   };
 }
 
+/** The priorities of a pair commonly differ by up to this much, as 150 and 100 do. */
+const usualGap = 50;
+
 /** Returns what the placement of a group depends on although the file does not imply it. */
 function findOpenQuestion(group: MovingGroup): string | undefined {
   const weights = listWeights(group);
@@ -144,7 +152,7 @@ function findOpenQuestion(group: MovingGroup): string | undefined {
     (lead < 0 || (instance.preemptDelayMs.value === 0 && instance.priority.value < ownerPriority - 1));
   if (lead === 0 || !instances.every(isImplied)) return `which node ${group.id} prefers`;
   if (weights.length > 0 && assumesDelayOfPeer(group)) return `the preempt_delay of the peer in ${group.id}`;
-  // Priorities are usually round numbers, so the peer is at least as far away as the next multiple of 10.
-  const usualGap = 10 - ((260 + lead * (instances[0]?.priority.value ?? 0)) % 10);
-  return weights.length > 1 || findLargestEquivalentGap(weights) < usualGap ? aboutWeights : undefined;
+  const priority = instances[0]?.priority.value ?? 0;
+  const likelyGap = Math.min(usualGap, lead < 0 ? priority - 1 : ownerPriority - 1 - priority);
+  return weights.length > 1 || findLargestEquivalentGap(weights) < likelyGap ? aboutWeights : undefined;
 }
