@@ -74,13 +74,14 @@ describe('a plan with a quorum device', () => {
     );
   });
 
-  test('lets the node with the most groups win a tie if both nodes are active', () => {
-    const texts = {
-      lb1: instance(10, 150) + instance(20, 100) + instance(30, 100),
-      lb2: instance(10, 100) + instance(20, 150) + instance(30, 150),
-    };
-    expect(planDevice(texts)?.tieBreaker).toBe('lb2');
-    expect(planDevice({ lb1: texts.lb2, lb2: texts.lb1 })?.tieBreaker).toBe('lb1');
+  test('keeps its tie breaker when further instances prefer either node, even without an earlier plan', () => {
+    const texts = { lb1: '', lb2: '' };
+    for (const [index, priority] of [150, 100, 100, 150, 150].entries()) {
+      texts.lb1 += instance(10 + index, priority);
+      texts.lb2 += instance(10 + index, 250 - priority);
+      expect(planDevice(texts)?.tieBreaker).toBe('lb2');
+      expect(planDevice({ lb1: texts.lb2, lb2: texts.lb1 })?.tieBreaker).toBe('lb1');
+    }
   });
 
   test('keeps its tie breaker when an instance gets further VIPs', () => {
@@ -113,7 +114,7 @@ describe('a plan with a quorum device', () => {
     const update = (lb1: string, lb2: string) =>
       translate({ quorumDevice: 'witness', earlierPlan }, { lb1, lb2 }).plan?.cluster.quorumDevice
         ?.tieBreaker;
-    const shared = [instance(10, 150) + instance(20, 100), instance(10, 100) + instance(20, 150)] as const;
+    const shared = [instance(20, 100) + instance(10, 150), instance(20, 150) + instance(10, 100)] as const;
     expect(planDevice({ lb1: shared[0], lb2: shared[1] })?.tieBreaker).toBe('lb1');
     expect(earlierPlan.cluster.quorumDevice?.tieBreaker).toBe('lb2');
     expect(update(...shared)).toBe('lb2');

@@ -72,7 +72,7 @@ describe('the network failures that verify simulates show that Pacemaker', () =>
 
   it('gives all VIPs of a split active/active pair to the tie breaker, whatever the number of VIPs', async () => {
     expect(await listHolders(activeActivePair, withQuorumDevice)).toMatchObject({
-      'the nodes lose contact': 'lb1+lb2 / lb1; lb1+lb2 / lb1',
+      'the nodes lose contact': 'lb1+lb2 / lb2; lb1+lb2 / lb2',
     });
   });
 

@@ -1,3 +1,4 @@
+import type { Plan } from '../../plan/plan.ts';
 import { join, posix, resolve } from 'node:path';
 import { report } from '../../../grammar/source/diagnostic.ts';
 import { assumedNodeName, nodeNameOfFile } from '../../cluster/node-name.ts';
@@ -86,7 +87,7 @@ async function compareSides(before: DiffSide, after: DiffSide, session: Session)
     ...session,
     words: after.files,
     onlyName,
-    earlierPlan: first.plan,
+    earlierPlan: before.files.length > 0 && first.plan ? forgetTieBreaker(first.plan) : first.plan,
     ...(before.files.length === 0 && compareWithRecordedCommand(session, resolve(cwd, old))),
   });
   if ('exitCode' in second) return second;
@@ -95,6 +96,14 @@ async function compareSides(before: DiffSide, after: DiffSide, session: Session)
     artefacts: omitOwnRunbook(resolve(cwd, otherSide), compared.artefacts),
   });
   return renderOutputComparison(omitRunbookOf(next, first), omitRunbookOf(old, second), session);
+}
+
+/** Only an output directory keeps a tie breaker. The script for the new files alone would choose its own. */
+function forgetTieBreaker(plan: Plan): Plan {
+  const { quorumDevice } = plan.cluster;
+  return quorumDevice
+    ? { ...plan, cluster: { ...plan.cluster, quorumDevice: { ...quorumDevice, tieBreaker: '' } } }
+    : plan;
 }
 
 /** If the OLD or NEW argument of `diff` is a single file with an explicit node name, returns that name. */

@@ -78,27 +78,20 @@ export const quorumDevice: Rule = {
 
 /**
  * Chooses the node that wins if the heuristics give the same result on both sides.
- * - If healthy nodes share the VIPs, both sides pass. The node with the most groups wins, so that the fewest move.
  * - If one node is preferred for all VIPs, a tie means that no side has a working VIP. The preferred node has then lost
  * its link or failed a check, so the next node wins.
+ * - If healthy nodes share the VIPs, both sides pass, and either can serve. The same rule therefore fits.
  * - Without heuristics, every vote is a tie. The preferred node wins, because it normally holds the VIPs.
  *
- * The number of VIPs does not count, and a cluster keeps its tie breaker while that node is a candidate. Otherwise an
+ * Only the first group counts, and a cluster keeps its tie breaker while that node fits any group. Otherwise an
  * unrelated change would decide which node survives.
  */
 function chooseTieBreaker({ groups, cluster, options }: RuleContext, hasHeuristics: boolean): string {
   const withVips = groups.filter(({ addresses }) => addresses.length > 0);
   // Groups without VIPs count only if the notify scripts alone move the service.
-  const rankings = (withVips.length > 0 ? withVips : groups).map(listNodesByPreference);
-  const listCandidates = (rank: number): string[] =>
-    cluster.nodes
-      .map(({ name: node }) => ({ node, count: rankings.filter((nodes) => nodes[rank] === node).length }))
-      .filter(({ count }) => count > 0)
-      .sort((a, b) => b.count - a.count)
-      .map(({ node }) => node);
-  const preferred = listCandidates(0);
-  const standbys = hasHeuristics && preferred.length === 1 ? listCandidates(1) : [];
-  const candidates = standbys.length > 0 ? standbys : preferred;
+  const candidates = (withVips.length > 0 ? withVips : groups)
+    .map(listNodesByPreference)
+    .map(([preferred, next = preferred]) => (hasHeuristics ? next : preferred));
   const earlier = options.earlierPlan?.cluster.quorumDevice?.tieBreaker;
   return candidates.find((node) => node === earlier) ?? candidates[0] ?? cluster.nodes[0]?.name ?? '';
 }

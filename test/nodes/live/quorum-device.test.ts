@@ -30,7 +30,7 @@ describe.skipIf(!canRunClusterTests())('an active/active pair with a quorum devi
     expect(await nodes.runOrFail('corosync-qdevice-tool -sv')).toMatch(/^KAP Tie-breaker:\s+Enabled$/m);
   });
 
-  it('moves all VIPs to the node that has the most groups if the nodes lose contact', async () => {
+  it('moves all VIPs to the tie breaker if the nodes lose contact', async () => {
     const { cluster } = nodes;
     const drop = (hook: string, end: string) =>
       `chain ${hook} { type filter hook ${hook} priority -300; ip ${end} 192.0.2.2 drop; }`;

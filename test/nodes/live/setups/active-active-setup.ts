@@ -1,7 +1,7 @@
 import type { TranslateOptions } from '../../../../src/plan/translate-options.ts';
 import type { Setup } from '../../harness/keepalived-nodes.ts';
 
-/** Each node holds VIPs. lb2 holds more groups, and is therefore the tie breaker. */
+/** Each node holds VIPs. lb2 is the standby of the first group, and is therefore the tie breaker. */
 export const setup: Setup = {
   instances: [
     { name: 'ONE', routerId: 51, addresses: ['192.0.2.50/24'], priorities: { lb1: 150, lb2: 100 } },
