@@ -300,6 +300,8 @@ export interface NodeStorage {
   readonly files: ReadonlyMap<NotifyScript, readonly ScriptFile[]>;
   /** What each vrrp_script does with storage, by its name. */
   readonly checks: ReadonlyMap<string, StorageCheck>;
+  /** The FSALs in ganesha.conf, if that file is given and a check may test that server. `collect` does not copy it. */
+  readonly fsals: readonly string[];
   readonly fstab: readonly MountEntry[];
   readonly exports: readonly ExportEntry[];
 }
@@ -310,6 +312,7 @@ export interface StorageCheck {
   readonly addressSearches: readonly NamedCommand[];
   readonly usesNfsServer: boolean;
   readonly namesGanesha: boolean;
+  readonly namesKernelServer: boolean;
   /** True if the script names CephFS or Gluster, whose files all nodes reach at once. */
   readonly namesClusterFilesystem: boolean;
 }

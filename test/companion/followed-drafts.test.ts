@@ -1,6 +1,7 @@
 // Each test follows a draft or a help text to its end, and checks where the service and the VIPs then run.
 import { describe, expect, it } from 'vitest';
 import { judgePlan } from '../../src/emit/report/gain-and-cost/verdict.ts';
+import { recordReadFiles } from '../../src/keepalived/masking/read-files.ts';
 import { initCompanion } from '../../src/pipeline/run-stages.ts';
 import { translate } from '../lazy-advice.ts';
 import { createMemoryTree } from '../memory-tree.ts';
@@ -153,13 +154,49 @@ describe('an NFS gateway to a cluster file system', () => {
   const withCheck = (commands: string) => ({ '/opt/alive': `#!/bin/sh\n${commands}\n` });
   const port = 'ss -ltn | grep -q :2049';
   const skipOnStandby = 'ip address | grep -q 192.0.2.80 || exit 0';
+  const exporting = (...fsals: string[]) =>
+    fsals.map((name) => `EXPORT {\n  Path = "/a#b"; fsal { name = "${name}"; }\n}\n`).join('');
+  const withConf = (text: string, check = port) => ({
+    ...withCheck(check),
+    '/etc/ganesha/ganesha.conf': text,
+  });
+  const controlled = [track(), ...control('nfs-ganesha')];
+  const portOnMaster = `${skipOnStandby}\n${port}`;
 
   it.each<[string, Setup]>([
+    ['its notify lines name it', { v4: controlled, files: withCheck(portOnMaster) }],
+    ['its check names it', { v4: [track()], files: withCheck('pidof ganesha.nfsd && showmount -e') }],
+    ['one export is local', { v4: controlled, files: withConf(exporting('Ceph', 'XFS'), portOnMaster) }],
     [
-      'its notify lines name Ganesha',
-      { v4: [track(), ...control('nfs-ganesha')], files: withCheck(`${skipOnStandby}\n${port}`) },
+      'Ceph is commented out',
+      { v4: [track()], files: withConf(`# FSAL { Name = CEPH; }\n${exporting('VFS')}`) },
     ],
-    ['its check names Ganesha', { v4: [track()], files: withCheck('pidof ganesha.nfsd && showmount -e') }],
+    ['it includes a file', { v4: [track()], files: withConf(`${exporting('CEPH')}%include "more.conf"`) }],
+  ])('is not assumed for a Ganesha if %s, and the draft with a disk ends the risk', (_, given) => {
+    const setup = { ...given, blocks };
+    const { risks, help } = translateSetup(setup);
+    expect(risks).toMatchObject([{ kind: 'data-maybe-at-risk' }]);
+    expect(help('KP500')).toContain('a service with `ganesha`');
+    const after = translateSetup({ ...setup, yaml: fencing + draftServices(setup).yaml });
+    expect([after.groups, after.risks]).toEqual([[expect.stringMatching(/^nfs-fs .* nfs$/)], []]);
+  });
+
+  it('is not assumed from a ganesha.conf beside a check of the server of the kernel', () => {
+    const files = withConf(exporting('CEPH'), 'systemctl is-active nfs-server');
+    expect(translateSetup({ v4: [track()], blocks, files }).help('KP500')).toContain('a service with `nfs`');
+  });
+
+  it('passes only the FSALs of its ganesha.conf on to the page', () => {
+    const files = withConf('EXPORT { FSAL { Name = CEPH; Secret_Access_Key = "open"; User_Id = bob; } }');
+    const { originals } = recordReadFiles(buildInput({ v4: [track()], blocks, files }));
+    expect(originals.get('n0/etc/ganesha/ganesha.conf')).toMatchObject({
+      text: expect.stringMatching(/^#.*\nFSAL \{ Name = CEPH; \}\n$/),
+    });
+  });
+
+  it.each<[string, Setup]>([
+    ['its Ganesha exports CephFS', { v4: controlled, files: withConf(exporting('Ceph'), portOnMaster) }],
+    ['only ganesha.conf names the server', { v4: [track()], files: withConf(exporting('GLUSTER')) }],
     [
       'its check names Gluster',
       { v4: [track()], files: withCheck('pidof glusterd && rpcinfo -t localhost nfs') },

@@ -192,10 +192,12 @@ function draftServicesSection(
   const [server, ...otherServers] = storage.filter(hasKernelServer);
   const isMovingServer = server !== undefined && otherServers.length === 0;
   // As an ordinary unit, NFS-Ganesha would keep the list of its clients on the local disk.
-  const [ganesha, ...otherGaneshas] = storage.filter(({ instance }) =>
-    usesByUnit
-      .get('nfs-ganesha')
-      ?.some(({ role, group }) => role === 'started on disk' && group.source.name === instance),
+  const [ganesha, ...otherGaneshas] = storage.filter(
+    ({ instance, found }) =>
+      (found.nfsLine !== undefined && found.nfsKey === 'ganesha') ||
+      usesByUnit
+        .get('nfs-ganesha')
+        ?.some(({ role, group }) => role === 'started on disk' && group.source.name === instance),
   );
   const isMovingGanesha = ganesha !== undefined && otherGaneshas.length === 0 && server === undefined;
   const storageServices = storage.flatMap((groupStorage) =>

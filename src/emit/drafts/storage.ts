@@ -81,7 +81,12 @@ export function proposeGaneshaService(instance: string, storage: FoundStorage): 
     {
       name: 'nfs',
       remarks: [
-        ...warnAboutExampleMountValues(serverDisk),
+        ...(storage.disks.length > 0
+          ? warnAboutExampleMountValues(serverDisk)
+          : [
+              'No script mounts a disk, so this one is an example. Without a shared disk, a node can serve an old copy of the data.',
+              'For a gateway to CephFS or Gluster, write "ganesha: {}".',
+            ]),
         'The server records its clients on this disk. If that is read-only, name a directory on another shared disk with the key state.',
         remarkOnFurtherCommands,
       ],

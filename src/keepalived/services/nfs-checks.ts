@@ -38,6 +38,9 @@ function hasLocalCommand({ commands }: ScriptRun, pattern: RegExp): boolean {
 
 export const namesGanesha = (run: ScriptRun): boolean => hasLocalCommand(run, /ganesha/);
 
+export const namesKernelServer = (run: ScriptRun): boolean =>
+  hasLocalCommand(run, /nfs-?(?:kernel-)?server|exportfs|(?<!ganesha\.)\bnfsd\b/);
+
 /** Ceph alone is no sign, because its block devices are disks that only one node may mount. */
 export const namesClusterFilesystem = (run: ScriptRun): boolean =>
   hasLocalCommand(run, /gluster|ceph-?(?:fs|fuse|mds)/);

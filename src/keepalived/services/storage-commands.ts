@@ -20,7 +20,7 @@ import {
   isDispensableCommand,
   listObstaclesInSyntax,
 } from './listed-commands.ts';
-import { namesClusterFilesystem, namesGanesha, usesLocalNfsServer } from './nfs-checks.ts';
+import { namesClusterFilesystem, namesGanesha, namesKernelServer, usesLocalNfsServer } from './nfs-checks.ts';
 import { parseRoleCommand } from './role-commands.ts';
 import { listNotifyCommandLines } from './script-calls.ts';
 import { findWhatScriptsRead, type ScriptReads } from './script-logs.ts';
@@ -31,7 +31,7 @@ import {
 } from './service-idioms.ts';
 import { classifyStorageCondition } from './storage-conditions.ts';
 import { findObstacleInNormalFailover } from './storage-failover.ts';
-import { parseExports, parseFstab } from './storage-files.ts';
+import { ganeshaConfPath, listGaneshaFsals, parseExports, parseFstab } from './storage-files.ts';
 import { findCommandsForOtherRole } from './storage-roles.ts';
 
 export const nfsServerUnits: readonly string[] = listServiceNamesOfResourceAgent('nfsserver');
@@ -66,12 +66,15 @@ export function readMountsAndNfsExports(
       return { script, commands, files: [...files] };
     }),
   );
+  const checks = new Map(
+    configuration.scripts.map(({ name, argv }) => [name, readStorageCheck(read(argv), exports)]),
+  );
+  const mayRunGanesha = [...checks.values()].some((check) => check.usesNfsServer && !check.namesKernelServer);
   return {
     commands: new Map(scripts.map(({ script, commands }) => [script, commands])),
     files: new Map(scripts.map(({ script, files }) => [script, files])),
-    checks: new Map(
-      configuration.scripts.map(({ name, argv }) => [name, readStorageCheck(read(argv), exports)]),
-    ),
+    checks,
+    fsals: mayRunGanesha ? listGaneshaFsals(readText(ganeshaConfPath) ?? '') : [],
     fstab: parseFstab(readText('/etc/fstab') ?? ''),
     exports: exports ?? [],
   };
@@ -96,6 +99,7 @@ function readStorageCheck(run: ScriptRun, exportsFile: ExportsFile): StorageChec
     addressSearches: run.commands.filter(searchesAddresses).map(nameCommand),
     usesNfsServer: usesLocalNfsServer(run),
     namesGanesha: namesGanesha(run),
+    namesKernelServer: namesKernelServer(run),
     namesClusterFilesystem: namesClusterFilesystem(run),
   };
 }

@@ -42,3 +42,24 @@ export function parseExports(text: string): ExportEntry[] {
     });
   });
 }
+
+export const ganeshaConfPath = '/etc/ganesha/ganesha.conf';
+
+/** Stands for the exports of other files, which kp2pcm does not read. */
+const unknownFsal = 'UNKNOWN';
+
+/** Returns the name of the FSAL, which is the kind of storage, of each export in a ganesha.conf. */
+export function listGaneshaFsals(text: string): string[] {
+  const code = text.replace(/"[^"\n]*"|#.*/g, (part) => /^"(\w+)"$/.exec(part)?.[1] ?? '');
+  const blocks = code.match(/\bFSAL\s*\{[^{}]*/gi) ?? [];
+  return [
+    ...blocks.map((block) => /\bName\s*=\s*(\w+)/i.exec(block)?.[1]?.toUpperCase() ?? unknownFsal),
+    ...(/%(?:include|dir|url)\b/i.test(code) ? [unknownFsal] : []),
+  ];
+}
+
+/** Returns all that a translation uses of a ganesha.conf. The rest can have keys, and must reach no output. */
+export function reduceGaneshaConf(text: string): string {
+  const blocks = listGaneshaFsals(text).map((name) => `FSAL { Name = ${name}; }\n`);
+  return `# kp2pcm has kept only the names of the FSALs.\n${blocks.join('')}`;
+}

@@ -47,7 +47,7 @@ export function findStorageManagedByScripts(group: MovingGroup, { configurations
   const signs =
     nfsLine && kernelLines.length === 0 ? findSignsOfOtherServer(group, configurations) : undefined;
   const isGateway =
-    (signs?.isGanesha || signs?.hasClusterFilesystem) &&
+    signs?.hasClusterFilesystem &&
     disks.length === 0 &&
     configurations.every(({ hasAllNotifyFiles }) => hasAllNotifyFiles || scripts.length === 0);
   return {
@@ -86,10 +86,19 @@ function findSignsOfOtherServer(group: MovingGroup, configurations: FailoverClus
     ...notifiedUnits.flatMap(({ script, unit }) => (notifyScripts.has(script) ? unit : [])),
     ...trackProcesses.flatMap(({ name, argv }) => (processes.includes(name) ? argv : [])),
   ]);
+  // A ganesha.conf beside a check of the kernel's server may be a leftover.
+  const fsals = checks.some(({ namesKernelServer }) => namesKernelServer)
+    ? []
+    : configurations.flatMap(({ storage }) => storage?.fsals ?? []);
   return {
     isGanesha:
-      checks.some(({ namesGanesha }) => namesGanesha) || units.some((unit) => unit.includes('ganesha')),
-    hasClusterFilesystem: checks.some(({ namesClusterFilesystem }) => namesClusterFilesystem),
+      fsals.length > 0 ||
+      checks.some(({ namesGanesha }) => namesGanesha) ||
+      units.some((unit) => unit.includes('ganesha')),
+    // Ganesha alone is no sign, because it also exports local disks.
+    hasClusterFilesystem:
+      checks.some(({ namesClusterFilesystem }) => namesClusterFilesystem) ||
+      (fsals.length > 0 && fsals.every((name) => name === 'CEPH' || name === 'GLUSTER')),
   };
 }
 
