@@ -67,7 +67,7 @@ function addPlaceholderPeerNodes(
   };
 }
 
-function reportMissingPeerConfigs(
+export function reportMissingPeerConfigs(
   configuration: NodeConfiguration,
   placeholderNodes: readonly ClusterNode[],
 ): Diagnostic {

@@ -10,7 +10,7 @@ export const clusterFindings = defineMessageTypes({
     The file of one node contains neither the names nor the priorities of its peers. migrate.sh takes the name of
     the local node from the machine. It asks for the names of the peers, or takes them from --peer NAME. If the
     given node is MASTER, its peers get a score just below its own. If it is a BACKUP without nopreempt, its only
-    peer gets a score just above. Otherwise the scores are equal.
+    peer gets a score just above. Otherwise the scores are equal. An output directory keeps equal scores.
     For an exact translation, give the files of all nodes: kp2pcm lb1=lb1.conf lb2=lb2.conf`,
   routerIdsDiffer: `KP203 warning today: nodes use different virtual_router_ids for the same VIPs
     Nodes with different virtual_router_ids ignore each other’s adverts. Each node becomes master and holds the

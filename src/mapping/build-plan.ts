@@ -50,7 +50,7 @@ import { computeNodeScores, translateNopreemptToStickiness } from './model/score
 import { keepTotalStickinessFinite } from './model/stickiness-limit.ts';
 import { findScriptFilesRequiredOnNodes } from './needed-scripts.ts';
 import { buildReportEntryForEachDirective, defaultRuleName } from './outcomes.ts';
-import { describeAssumedPeers, rememberEqualPeer } from './placement/assumed-peers.ts';
+import { describeAssumedPeers, rememberEqualPeer, reportKeptScores } from './placement/assumed-peers.ts';
 import { decideWhichResourceAgentsToUse } from './profile.ts';
 import { linkGroupToPromotableClone } from './replication/followed-resource.ts';
 import { movePrimariesAfterFailures } from './replication/moving-primary.ts';
@@ -134,6 +134,7 @@ export function buildPlan(
       ...collectFromTranslationResults(ruleResults, 'diagnostics'),
       ...(companion ? validateCompanion(companion, context, value) : []),
       ...(companion ? warnOfShortFailureTimeouts(value, companion) : []),
+      ...reportKeptScores(cluster, groups),
       ...reportValuesNotStorableInCib(value),
       ...warnOfSystemdUnitsThatNeverFail(value, cluster.configurations),
       ...listUntranslatedLines(value.fates).map(({ subject, instruction, from: [first] }) =>
@@ -246,7 +247,10 @@ function describeSystems({ configurations }: FailoverCluster): Pick<PlanBody, 'u
 
 /** Collects one field, such as `resources`, from the results of all translation rules into a single list. */
 function collectFromTranslationResults<
-  Name extends Exclude<keyof Contribution, 'cluster' | 'hasAllNotifyFiles' | 'advice' | 'unknownAboutPeers' | 'assumesHigherPeer'>,
+  Name extends Exclude<
+    keyof Contribution,
+    'cluster' | 'hasAllNotifyFiles' | 'advice' | 'unknownAboutPeers' | 'assumesHigherPeer'
+  >,
 >(ruleResults: readonly Contribution[], fieldName: Name) {
   return ruleResults.flatMap(
     (part): readonly NonNullable<Contribution[Name]>[number][] => part[fieldName] ?? [],

@@ -1,6 +1,7 @@
 import { parserFindings } from '../../grammar/reader/findings.ts';
 import { type Diagnostic, hasErrors } from '../../grammar/source/diagnostic.ts';
 import { buildVrrpElectionModels } from '../cluster/election-groups.ts';
+import { clusterFindings } from '../cluster/findings.ts';
 import { mergeNodeConfigurations } from '../cluster/join.ts';
 import { findAcceptedWarnings } from '../companion/accepted.ts';
 import type { AcceptedMessage } from '../companion/companion.ts';
@@ -103,8 +104,10 @@ function translateConfigurations(
     assumedSettings: [...mergeAssumedSettings(readings), ...(planned.value.assumedSettings ?? [])],
     ...listCommandsWithSecrets(planned.value, readings),
   };
+  // The plan has its own KP202 if it keeps stored scores.
+  const isAboutPeers = ({ code }: Diagnostic): boolean => code === clusterFindings.peersUnknown.code;
   const planMessages = [
-    ...cluster.diagnostics,
+    ...cluster.diagnostics.filter((one) => !isAboutPeers(one) || !planned.diagnostics.some(isAboutPeers)),
     ...completed.diagnostics,
     ...planned.diagnostics,
     ...refuseMasksInPlan(body),

@@ -1,4 +1,3 @@
-import type { Plan } from '../../plan/plan.ts';
 import { join, posix, resolve } from 'node:path';
 import { report } from '../../../grammar/source/diagnostic.ts';
 import { assumedNodeName, nodeNameOfFile } from '../../cluster/node-name.ts';
@@ -8,6 +7,7 @@ import { renderMarkdown, renderText } from '../../diff/render.ts';
 import { emitArtefacts } from '../../emit/artefacts.ts';
 import { thisBuild } from '../../emit/build-identity.ts';
 import type { NodeInput } from '../../keepalived/node-input.ts';
+import type { Plan } from '../../plan/plan.ts';
 import { formatTerminalSafeJson } from '../../shell/quote-text.ts';
 import type { Options } from '../command-options.ts';
 import { listDirectory, statIfExists } from '../input/disk-file-tree.ts';

@@ -1,9 +1,12 @@
+import type { Diagnostic } from '../../../grammar/source/diagnostic.ts';
+import { reportMissingPeerConfigs } from '../../cluster/cluster-nodes.ts';
 import { type FailoverCluster, listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import { findImpliedLead } from '../../cluster/implied-peer.ts';
 import { normalizeLine } from '../../keepalived/assumed-settings.ts';
 import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Plan, PlanBody } from '../../plan/plan.ts';
+import { joinWithAnd } from '../../text/phrases.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { computePreemptDelays, guessLeadOfPeers, translateNopreemptToStickiness } from '../model/scores.ts';
 import { computeWeightRange, getEffectiveTrackEntries } from '../model/tracking.ts';
@@ -28,7 +31,8 @@ export function describeAssumedPeers(
     ...(hasStaticEntries ? ['the static entries of the peer'] : []),
   ];
   // Some pairs have state BACKUP on both nodes. A file with a MASTER shows that this pair does not.
-  const assumesHigherPeer = groups.every((group) => guessLeadOfPeers(group) >= 0) && groups.some(failsBackToPeer);
+  const assumesHigherPeer =
+    groups.every((group) => guessLeadOfPeers(group) >= 0) && groups.some(failsBackToPeer);
   return {
     assumedSettings: peers.flatMap(({ name: node }) => assumedSettings.map((setting) => ({ setting, node }))),
     ...(unknownAboutPeers !== undefined && { unknownAboutPeers }),
@@ -37,6 +41,26 @@ export function describeAssumedPeers(
 }
 
 const failsBackToPeer = (group: MovingGroup): boolean => guessLeadOfPeers(group) > 0;
+
+/** Returns the KP202 of a plan in which the stored scores overrule what the file implies. */
+export function reportKeptScores(cluster: FailoverCluster, groups: readonly MovingGroup[]): Diagnostic[] {
+  const kept = groups.filter(
+    (group) => guessLeadOfPeers(group) !== guessLeadOfPeers({ ...group, hadEqualPeer: false }),
+  );
+  const [configuration] = cluster.configurations;
+  const peers = cluster.nodes.filter(({ file }) => file === undefined);
+  if (!configuration || peers.length === 0 || kept.length === 0) return [];
+  const warning = reportMissingPeerConfigs(configuration, peers);
+  return [
+    {
+      ...warning,
+      detail:
+        `The file implies a higher peer in ${joinWithAnd(kept.map(({ id }) => id))}, but the equal scores of the ` +
+        'earlier plan are kept, so that an update moves no VIP. A first migration stops if the peer is higher.',
+      help: `if the nodes are not migrated yet, translate into a new directory with the same options; or ${warning.help}`,
+    },
+  ];
+}
 
 export function rememberEqualPeer(group: MovingGroup, earlierPlan: Plan | undefined): MovingGroup {
   const earlier = earlierPlan?.instances.find((instance) => instance.group === group.id);

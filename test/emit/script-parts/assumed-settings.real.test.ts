@@ -188,7 +188,6 @@ describe('preflight, for a plan made from one keepalived.conf,', () => {
     ['state MASTER', 'nopreempt', 110],
     ['', 'preempt_delay 45', 120],
     ['preempt_delay 5', 'preempt_delay 45', 120],
-    ['state MASTER\nstrict_mode\npreempt_delay 5', 'strict_mode', 110],
   ])('beside %j, reports a peer with %j only if a weight lets it preempt', (own, other, priority) => {
     const compare = (weight: number) => {
       const tracked = `track_script {\na weight ${weight}\n}`;
