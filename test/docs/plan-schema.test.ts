@@ -53,6 +53,7 @@ it('every field of docs/plan.schema.json occurs in some test plan', () => {
     { plan: samplePlans['related'] },
     { plan: { ...samplePlans['related'], plain: true, isCollected: true, untestedSystems: ['rhel 9.4'] } },
     { plan: { ...samplePlans['related'], warnings: [{ code: 'KP730', controls: ['/etc/cron.d/watch:1'] }] } },
+    { plan: { ...samplePlans['related'], assumesHigherPeer: true } },
     // Only stored plans have such an offer.
     {
       plan: {

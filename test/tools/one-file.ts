@@ -29,7 +29,8 @@ const results = corpusCases
         console.log(
           `${name} ${path}: ${isRight ? 'right' : 'wrong'}${asks ? ', asks' : ''}, ${differences[0] ?? 'passes'}`,
         );
-      return { place, isRightIfHealthy: agrees([]), isRight, passes, asks };
+      const warns = !asks && plan?.assumesHigherPeer === true;
+      return { place, isRightIfHealthy: agrees([]), isRight, passes, asks, warns };
     });
   });
 
@@ -40,6 +41,7 @@ const counts: Record<string, (result: (typeof results)[number]) => boolean> = {
   'Right, and passes preflight': ({ isRight, passes }) => isRight && passes,
   'Right, but the terminal asks for the other file': ({ isRight, asks }) => isRight && asks,
   'Wrong, and the terminal asks for the other file': ({ isRight, asks }) => !isRight && asks,
+  'Wrong, and the terminal asks to compare the priorities': ({ isRight, warns }) => !isRight && warns,
   'Wrong, but passes preflight': ({ isRight, passes }) => !isRight && passes,
 };
 for (const [label, applies] of Object.entries(counts))

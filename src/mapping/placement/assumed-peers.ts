@@ -177,6 +177,6 @@ function findOpenQuestion(group: MovingGroup): string | undefined {
   if (lead === 0 || !instances.every(isImplied)) return `which node ${group.id} prefers`;
   if (weights.length > 0 && assumesDelayOfPeer(group)) return `the preempt_delay of the peer in ${group.id}`;
   const priority = instances[0]?.priority.value ?? 0;
-  const likelyGap = Math.min(usualGap, lead < 0 ? priority - 1 : ownerPriority - 1 - priority);
+  const likelyGap = lead < 0 ? Math.min(usualGap, priority - 1) : usualGap;
   return weights.length > 1 || findLargestEquivalentGap(weights) < likelyGap ? aboutWeights : undefined;
 }
