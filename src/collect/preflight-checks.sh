@@ -58,6 +58,11 @@ check_vip() { # ADDRESS
 }
 
 check_file() { # USER GROUP run|read FILE [must-be-safe]
+  # Keepalived takes the word after an unquoted script for the account, so that word may be a password.
+  if [[ -n $1 ]] && ! id -- "$1" &>/dev/null; then
+    echo "stop file $4 the account that keepalived.conf names for $4 does not exist. Create it, or name another one."
+    return 0
+  fi
   node_verify_user_can_run_or_read_file "${@:1:4}" | print_stops file "$4"
   if [[ -n $5 ]]; then node_check_script_security "$1" "$2" "$4" | print_stops file "$4"; fi
 }

@@ -85,6 +85,17 @@ ip address add 192.0.2.50/32 dev lo; ip address change 192.0.2.2/24 dev eth0 val
       );
     });
 
+    it('does not record an argument that Keepalived takes for an account', async () => {
+      writeHost('lb1', {
+        [main]: buildSampleKeepalivedConf(100, 'notify_master /usr/local/bin/up --password=hunter2\n'),
+        'usr/local/bin/up': '#!/bin/sh\n',
+      });
+      await collect('--no-mask-secrets', 'lb1');
+      const facts = readDirectory('lb1')['kp2pcm-facts.json'];
+      expect(facts).toContain('names for /usr/local/bin/up does not exist');
+      expect(facts).not.toContain('hunter2');
+    });
+
     it('has no stops for a node that is already migrated', async () => {
       writeHost('lb1', {
         [main]: buildSampleKeepalivedConf(100),

@@ -38,13 +38,14 @@ node_report_lasting_outages() { # KEEPALIVED-UNIT " MANAGED-SERVICE... " RUNS-SC
 
 # Reports the local settings in Keepalived's systemd unit that do not apply under Pacemaker. Values are not shown.
 node_report_unit_overrides() { # UNIT " MANAGED-SERVICE... " RUNS-SCRIPTS ["BALANCED-BY BALANCER..."]
-  local key value word text variables=''
+  local key value word text program variables=''
   text=$(systemctl cat "$1" 2>/dev/null | sed ':a; /\\$/{N; s/\\\n/ /; ba}') || true
-  while IFS='= ' read -r key value; do
+  while IFS=$'= \t' read -r key value; do
+    program=${value#[\"\']} && program=${program%%[![:alnum:]_./@:+!%-]*}
     case $key=$value in
       "$key=") ;;
-      Environment=*) variables+=$(xargs printf '%s\n' <<<"$value" 2>/dev/null || true)$'\n' ;;
-      EnvironmentFile=*) variables+=$(cat "${value#-}" 2>/dev/null || true)$'\n' ;;
+      Environment=*) variables+=$(xargs printf '%s\n' <<<"${value//\\?/x}" 2>/dev/null || true)$'\n' ;;
+      EnvironmentFile=*) variables+=$(node_hide_quoted_text "${value#-}" 2>/dev/null || true)$'\n' ;;
       Wants=* | Requires=* | BindsTo=*)
         for word in $value; do
           if [[ $2 != *" ${word%.service} "* ]]; then node_report_unit_without_starter "$1" "$word"; fi
@@ -52,16 +53,16 @@ node_report_unit_overrides() { # UNIT " MANAGED-SERVICE... " RUNS-SCRIPTS ["BALA
         ;;
       ExecStartP*)
         # The health checker of a load balancer gets these commands.
-        if [[ "${4:-} " == keepalived*" $this_node "* ]] || node_is_idle_start_command "$value"; then continue; fi
-        echo "risk KP775 $1 has $key=${value%% *}, which will no longer run at boot. Move it to a unit of its own."
+        if [[ "${4:-} " == keepalived*" $this_node "* ]] || node_is_idle_start_command "$program"; then continue; fi
+        echo "risk KP775 $1 has $key=$program, which will no longer run at boot. Move it to a unit of its own."
         ;;
-      ExecStop*) echo "warn $1 has $key=${value%% *}, which the cluster does not run." ;;
+      ExecStop*) echo "warn $1 has $key=$program, which the cluster does not run." ;;
     esac
   done < <(awk '/^# \/.*\.(service|conf)$/ { packaged = $2 ~ /^\/(usr\/)?lib\// } !packaged || /^EnvironmentFile=/' <<<"$text")
   if [[ $3 == no ]]; then return 0; fi
   # A variable that the unit itself uses has options of Keepalived, as DAEMON_ARGS does.
   # A word without a value may be the last line of a key in Base64.
-  value=$(sed -nE 's/^(\w+)=[^=].*/\1/p' <<<"$variables" | while read -r word; do
+  value=$(sed -nE 's/^(\w+)=\s*[^=[:space:]].*/\1/p' <<<"$variables" | while read -r word; do
     [[ $word == @(DAEMON_ARGS|KEEPALIVED_OPTIONS) ]] || grep -qE "^ExecStart=.*[$][{]?$word\b" <<<"$text" ||
       grep -qsE "^(export +)?$word=" /etc/kp2pcm/environment || echo "$word"
   done | xargs)
@@ -70,8 +71,13 @@ node_report_unit_overrides() { # UNIT " MANAGED-SERVICE... " RUNS-SCRIPTS ["BALA
     "them there as NAME=VALUE."
 }
 
+# Replaces each comment, quoted text and escape with x, because a further line of a value may look like NAME=VALUE.
+node_hide_quoted_text() { # FILE
+  LC_ALL=C sed -zE 's/(^|\n)[ \t]*[#;][^\n]*|"([^"\\]|\\.)*"?|'"\\B'[^']*'?"'|\\\r?./\1x/g' -- "$1"
+}
+
 # A pause, a wait for the network, a test of keepalived.conf and the removal of a PID file set nothing up.
-node_is_idle_start_command() { [[ /${1%% *} == */?(-)@(sleep|*wait-online|nm-online|keepalived|rm) ]]; } # COMMAND
+node_is_idle_start_command() { [[ /$1 == */?(-)@(sleep|*wait-online|nm-online|keepalived|rm) ]]; } # PROGRAM
 
 node_report_unit_without_starter() { # KEEPALIVED-UNIT UNIT
   local state command="enable $2"

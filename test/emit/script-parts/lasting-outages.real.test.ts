@@ -80,6 +80,36 @@ describe('the unit of Keepalived', () => {
   });
 
   it.each([
+    'ExecStartPre=/opt/login\t--password=hunter2',
+    'ExecStartPost=\t"/opt/login" hunter2',
+    'ExecStartPre=/opt/login\\x20hunter2',
+    'ExecStopPost=/opt/login\thunter2',
+  ])('is quoted without the arguments of %j', (line) => {
+    expect(inspectUnit(line)).toEqual([expect.stringMatching(/ has Exec\w+=\/opt\/login, which /)]);
+  });
+
+  it.each([
+    'KEY="first\nhunter2="',
+    "KEY='first\nhunter2='",
+    'KEY="a \\" b\nhunter2=c"',
+    'KEY=first\\\nhunter2=c',
+    'KEY=first\r\nhunter2=\r',
+    'KEY=first\nhunter2=\n# a comment',
+    "# the key's \"name\nKEY=it's",
+  ])('is quoted without any part of the value in %j', (text) => {
+    expect(inspectUnit(`EnvironmentFile=${folder}/options`, { options: `${text}\nZONE="a"` })).toEqual([
+      expect.stringContaining(' sets KEY ZONE. '),
+    ]);
+  });
+
+  it('is quoted without what follows an escaped quote or an unclosed one', () => {
+    const lines = `Environment="KEY=a\\" hunter2=\\"b"\nEnvironmentFile=${folder}/options`;
+    expect(inspectUnit(lines, { options: 'ZONE="a\nhunter2=b' })).toEqual([
+      expect.stringContaining(' sets KEY ZONE. '),
+    ]);
+  });
+
+  it.each([
     ['keepalived lb2 lb1', 0],
     ['keepalived lb2', 1],
     ['ldirectord lb2 lb1', 1],
