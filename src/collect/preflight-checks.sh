@@ -15,18 +15,29 @@ print_stops() { # KIND [SUBJECT]
   done
 }
 
+# Runs is_cluster_created_by_migration for this node alone. kp2pcm 1.0.0 had one directory for each plan.
+has_own_cluster() { # MARKS
+  local WORK_DIR reachable_nodes=("$this_node")
+  local -A facts=(["$this_node marks"]=$1)
+  for WORK_DIR in /var/lib/kp2pcm/*; do is_cluster_created_by_migration && return 0; done
+  return 1
+}
+
 # Fails on a migrated node, because an update skips most of these checks.
 check_host() {
   local key value name='' members=''
   local -A fact=()
   while read -r key value; do fact[$key]+=${fact[$key]:+ }$value; done < <(node_print_facts keepalived.service)
-  if [[ ${fact["cluster-runs"]} == active && ${fact[UnitFileState]} == @(masked|disabled) && ${fact[ActiveState]} != active ]]; then
+  # migrate.sh replaces the cluster that Debian's package creates.
+  if [[ "${fact[cluster]} ${fact[address]}${fact[resource]}" != 'debian 127.0.0.1' ]]; then name=${fact[cluster]}; fi
+  if compgen -G '/var/lib/kp2pcm/*/cutover-begun' >/dev/null; then return 1; fi
+  # KP_WORK_DIR may have moved that file. Pacemaker may be stopped on this node, and Keepalived may be uninstalled.
+  if [[ (-n $name || ${fact["cluster-runs"]} == active) && ${fact[UnitFileState]} != enabled && ${fact[ActiveState]} != active ]]; then
     return 1
   fi
   echo checked
-  # migrate.sh replaces the cluster that Debian's package creates.
-  if [[ "${fact[cluster]} ${fact[address]}${fact[resource]}" != 'debian 127.0.0.1' ]]; then name=${fact[cluster]}; fi
-  if [[ -n $name ]]; then members=" $this_node " && echo "cluster $name"; fi
+  if [[ -n $name ]]; then echo "cluster $name"; fi
+  if [[ -n $name ]] && ! has_own_cluster "${fact[marks]}"; then members=" $this_node "; fi
   if command -v pcs >/dev/null; then node_check_releases 0 portable releases; fi
   # The id of a process would change the facts at each restart.
   node_print_why_host_cannot_be_migrated keepalived.service "$members" | sed -E 's/, process [0-9]+,//' | print_stops setup
@@ -39,7 +50,7 @@ check_host() {
   if [[ -n ${fact[starter]} ]]; then
     echo "stop host - systemd starts keepalived.service with ${fact[starter]} too. Remove that: systemctl edit --full ${fact[starter]}"
   fi
-  if [[ -n $name && ${fact[UnitFileState]} == enabled && ${fact["cluster-boot"]} != enabled ]]; then
+  if [[ -n $members && ${fact[UnitFileState]} == enabled && ${fact["cluster-boot"]} != enabled ]]; then
     echo "stop KP777 - Keepalived starts at boot, but the cluster does not. Run there: pcs cluster enable"
   fi
   if [[ ! -x /usr/sbin/keepalived ]]; then

@@ -19,7 +19,7 @@ function assembleChecks(): string {
   const texts = new Set([checks]);
   // The loop also visits the texts that it adds.
   for (const text of texts)
-    for (const name of text.match(/\b(?:node_\w+|report_systemd_unit_problem)\b/g) ?? [])
+    for (const name of text.match(/\b(?:node_\w+|report_systemd_unit_problem|is_cluster_created_by_migration)\b/g) ?? [])
       if (!own.has(name)) texts.add(available.get(name) ?? '');
   return [...texts].join('\n');
 }

@@ -8,7 +8,7 @@ import type { NodeFacts } from '../keepalived/node-facts.ts';
 import { nodeRiskFindings } from '../keepalived/node-risk-findings.ts';
 import { parseIpAddress } from '../keepalived/words/ip-address.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
-import type { Plan } from '../plan/plan.ts';
+import type { Plan, PlanAddress } from '../plan/plan.ts';
 import type { TranslateOptions } from '../plan/translate-options.ts';
 import { joinWithAnd } from '../text/phrases.ts';
 import { obstacleFindings } from './findings.ts';
@@ -18,6 +18,20 @@ interface Situation {
   readonly node: string;
   readonly facts: NodeFacts;
   readonly subject: string;
+  /** All nodes of the plan. */
+  readonly configurations: readonly NodeConfiguration[];
+}
+
+/** A migrated node has facts, but none for preflight. The other nodes then join its cluster in an update. */
+const isUpdate = (configurations: readonly NodeConfiguration[]): boolean =>
+  configurations.some(({ facts }) => facts && !facts.preflight);
+
+/** Returns the VIP of the plan at this address. An update does not check where the VIPs are. */
+function findVip({ plan, configurations }: Situation, address: string): PlanAddress | undefined {
+  if (isUpdate(configurations)) return undefined;
+  return getResourceLookupTables(plan).addresses.find(
+    (vip) => !vip.byInterface && hasAddress([vip.address], address),
+  );
 }
 
 const listAgents = (plan: Plan): string[] =>
@@ -55,13 +69,7 @@ const conditions: Readonly<Record<string, (situation: Situation) => boolean>> = 
   account: joinsCluster,
   watchdog: (one) => joinsCluster(one) && one.plan.cluster.watchdog?.device === one.subject,
   checker: runsChecker,
-  vip: ({ plan, subject }) =>
-    hasAddress(
-      getResourceLookupTables(plan).addresses.flatMap(({ address, byInterface }) =>
-        byInterface ? [] : address,
-      ),
-      subject,
-    ),
+  vip: (one) => findVip(one, one.subject) !== undefined,
   file: ({ plan, node, subject }) =>
     plan.scripts?.some((one) => one.node === node && one.path === subject && one.access !== 'look') ?? false,
   unit: ({ plan, subject }) => listAgents(plan).includes(`systemd:${subject}`),
@@ -94,13 +102,13 @@ function findProblemOfPcs(releases: string, plan: Plan, syntax: string): string 
     : `pcs ${version} has another syntax than the commands of the plan. Translate again with --pcs ${fitting[0]}`;
 }
 
-function listStopsOfNode({ node, facts }: NodeConfiguration, plan: Plan, syntax: string): Stop[] {
+function listStopsOfNode({ node, facts }: NodeConfiguration, configurations: readonly NodeConfiguration[], plan: Plan, syntax: string): Stop[] {
   if (!facts?.preflight) return [];
   const { stops, releases = '' } = facts.preflight;
   const text = findProblemOfPcs(releases, plan, syntax);
   return [
     ...stops.filter(({ kind, subject = '' }) =>
-      getOwnProperty(conditions, kind)?.({ plan, node, facts, subject }),
+      getOwnProperty(conditions, kind)?.({ plan, node, facts, subject, configurations }),
     ),
     ...(text === undefined ? [] : [{ kind: 'pcs', text }]),
   ].map((stop) => ({ ...stop, node }));
@@ -116,7 +124,7 @@ function listStopsBetweenNodes(configurations: readonly NodeConfiguration[]): St
     return stopAll(
       `the nodes belong to the different clusters ${joinWithAnd(clusters)}. Remove the nodes from all but one of them.`,
     );
-  return clusters.length === 0 && releases.length > 1
+  return clusters.length === 0 && !isUpdate(configurations) && releases.length > 1
     ? stopAll(
         `pcs needs the same versions on all nodes, but they have ${releases.join(' and ')}. Upgrade the nodes.`,
       )
@@ -132,7 +140,7 @@ export function warnOfPreflightStops(
   syntax: TranslateOptions['pcs'] = 'portable',
 ): Diagnostic[] {
   const stops = [
-    ...configurations.flatMap((configuration) => listStopsOfNode(configuration, plan, syntax)),
+    ...configurations.flatMap((configuration) => listStopsOfNode(configuration, configurations, plan, syntax)),
     ...listStopsBetweenNodes(configurations),
   ];
   return [...groupByKey(stops, ({ text }) => text).values()].map((same) => {

@@ -1,6 +1,7 @@
 import { chmodSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { judgePlan } from '../../src/emit/report/gain-and-cost/verdict.ts';
+import type { NodeFacts } from '../../src/keepalived/node-facts.ts';
 import type { Plan } from '../../src/plan/plan.ts';
 import { requireRoot, requireTool } from '../require-tool.ts';
 import { buildSampleKeepalivedConf } from './cli-run.ts';
@@ -105,6 +106,34 @@ ip address add 192.0.2.50/32 dev lo; ip address change 192.0.2.2/24 dev eth0 val
       });
       expect((await collect('lb1')).exitCode).toBe(0);
       expect(readDirectory('lb1')['kp2pcm-facts.json']).not.toContain('preflight');
+    });
+
+    /** Lays a corosync.conf and state files over the host. Pacemaker is stopped and disabled. */
+    async function collectWithCluster(keepalived: string, stateFiles: string): Promise<string[] | undefined> {
+      writeHost('lb1', {
+        [main]: buildSampleKeepalivedConf(100),
+        'usr/local/units/keepalived.service': keepalived,
+        'usr/local/units/pacemaker.service': 'ActiveState=inactive\nUnitFileState=disabled\n',
+        login: `${mockSystemctl}
+mount -t tmpfs none /etc/corosync && mount -t tmpfs none /var/lib || exit
+echo 'cluster_name: web' >/etc/corosync/corosync.conf
+mkdir -p /var/lib/kp2pcm/cluster; (cd /var/lib/kp2pcm/cluster && ${stateFiles})`,
+      });
+      expect((await collect('lb1')).exitCode).toBe(0);
+      const { preflight }: NodeFacts = JSON.parse(readDirectory('lb1')['kp2pcm-facts.json'] ?? '');
+      return preflight?.stops.map(({ kind }) => kind).filter((kind) => kind === 'KP777' || kind === 'setup');
+    }
+
+    const running = 'ActiveState=active\nUnitFileState=enabled\n';
+
+    it.each([
+      ['that a rollback has stopped', running, 'echo none >made-cluster', []],
+      ['that has replaced the one of kp2pcm', running, 'echo 0a1b >made-cluster', ['KP777', 'setup']],
+      ['of the user', running, 'true', ['KP777', 'setup']],
+      ['that is migrated, and stopped here', 'ActiveState=inactive\nUnitFileState=masked\n', 'true', undefined],
+      ['that is migrated, with Keepalived enabled again', running, 'touch cutover-begun', undefined],
+    ])('has the stops of preflight for a cluster %s', async (_, keepalived, stateFiles, kinds) => {
+      expect(await collectWithCluster(keepalived, stateFiles)).toEqual(kinds);
     });
 
     it('uses the facts of nodes that share a host name, once they have the advised names', async () => {

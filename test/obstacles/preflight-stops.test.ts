@@ -46,6 +46,16 @@ describe('a finding of collect', () => {
     expect(judge([stopAt('name', 'lb1'), stopAt('constructor')]).codes).toEqual([]);
   });
 
+  it('counts on a node that joins a migrated cluster only if an update checks it', () => {
+    const listCodes = (kind: string, first: Partial<NodeFacts>) =>
+      judgeNodes({ facts: [first, buildFacts(2, stopAt(kind, vip))] }).obstacles.map(({ code }) => code);
+    const vip = judge([]).plan.instances[0]?.addresses[0]?.address;
+    const migrated = { ...buildFacts(1, {}), preflight: undefined };
+    expect(listCodes('vip', buildFacts(1, {}))).toEqual(['KP695']);
+    expect(listCodes('vip', migrated)).toEqual([]);
+    expect(listCodes('KP772', migrated)).toEqual(['KP772']);
+  });
+
   it('is neither open nor accepted in migrate.sh, whose preflight checks the node again', () => {
     expect(declareRisks(judge([stopAt('KP772'), stopAt('host')]).plan)).toBeNull();
   });
