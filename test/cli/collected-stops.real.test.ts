@@ -140,7 +140,14 @@ mkdir -p /var/lib/kp2pcm/cluster; (cd /var/lib/kp2pcm/cluster && ${stateFiles})`
       const login = 'hostname files; ip address add 192.0.2.50/32 dev lo';
       for (const number of [1, 2])
         writeHost(`lb${number}`, { [main]: buildSampleKeepalivedConf(100 + number), login });
-      await collect('lb1', 'lb2');
+      const advised = [...(await collect('lb1', 'lb2')).stderr.matchAll(/^To .*: kp2pcm (.+)$/gm)];
+      expect(advised.map(([, words]) => words)).toEqual([
+        'init lb1=lb1/ lb2=lb2/',
+        '-o migration/ lb1=lb1/ lb2=lb2/',
+      ]);
+      for (const [, words = ''] of advised)
+        expect((await workplace.kp2pcm(words.split(' '))).stderr).not.toMatch(/^error/m);
+      expect(readDirectory('migration')['MIGRATION.md']).toContain('lb1 and lb2: 192.0.2.50 is on lo');
       const { stderr } = await workplace.kp2pcm(['lb1/', 'lb2/']);
       const files = [...stderr.matchAll(/NAME=((lb\d)\/[\w./]*)/g)];
       expect((await judge(...files.map(([, path, name]) => `${name}=${path}`))).lines).toEqual([

@@ -1,6 +1,7 @@
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { type Diagnostic, type Reported, report } from '../../../grammar/source/diagnostic.ts';
-import { type CollectedNode, collectNode } from '../../collect/collect-node.ts';
+import { isNodeName } from '../../cluster/node-name.ts';
+import { type CollectedNode, collectNode, usualConfiguration } from '../../collect/collect-node.ts';
 import { collectFindings } from '../../collect/findings.ts';
 import {
   addHarmlessWords,
@@ -15,7 +16,7 @@ import { describeTranslation } from '../../pipeline/comparable-result.ts';
 import { escapeToSingleLine, quoteText } from '../../shell/quote-text.ts';
 import { formatCount } from '../../text/phrases.ts';
 import { listSubdirectories } from '../input/disk-file-tree.ts';
-import { splitNodeArgument } from '../input/inputs.ts';
+import { findCollectedNodeName, splitNodeArgument } from '../input/inputs.ts';
 import { readRecordedArguments } from '../output-directory/output-directory-origin.ts';
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from '../session.ts';
 import { checkDestinations, getHostOfDestination, recordLogin } from './logins.ts';
@@ -98,7 +99,7 @@ function adviseNextCommand(directories: readonly string[], output: string, cwd: 
       );
     });
   if (earlier) return `To translate with the recorded options: kp2pcm regenerate ${quoteText(earlier)}\n`;
-  const given = directories.map(quoteText).join(' ');
+  const given = listNodeArguments(directories, cwd).map(quoteText).join(' ');
   const others = readRecordedArguments(resolve(cwd, 'migration'), 'migration/');
   // With only the new nodes, the plan would remove the others from the cluster.
   if (!('problem' in others))
@@ -107,6 +108,17 @@ function adviseNextCommand(directories: readonly string[], output: string, cwd: 
       `To add to the cluster of migration/: kp2pcm -o migration/ ${others.words.map(quoteText).join(' ')} ${given}\n`
     );
   return `To draft kp2pcm.yaml: kp2pcm init ${given}\nTo translate: kp2pcm -o migration/ ${given}\n`;
+}
+
+/** Nodes with equal host names are named after their directories. */
+function listNodeArguments(directories: readonly string[], cwd: string): readonly string[] {
+  const names = directories.map(
+    (path) => findCollectedNodeName(join(resolve(cwd, path), usualConfiguration)) ?? basename(path),
+  );
+  if (new Set(names).size === names.length) return directories;
+  return directories.map(
+    (path, index) => `${isNodeName(basename(path)) ? basename(path) : `node${index + 1}`}=${path}`,
+  );
 }
 
 async function askHost(
