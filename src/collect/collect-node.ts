@@ -186,6 +186,10 @@ function assembleDirectory(known: NodeFacts, answered: readonly AnsweredRequest[
   return { facts, files, directories: listPaths('directory').map((path) => path.slice(1)) };
 }
 
+export function withFacts(node: CollectedNode, facts: NodeFacts): CollectedNode {
+  return { ...node, facts, files: new Map(node.files).set(factsFileName, encodeFacts(facts)) };
+}
+
 export function encodeFacts(facts: NodeFacts): Uint8Array {
   return new TextEncoder().encode(`${formatTerminalSafeJson(facts).trimEnd()}\n`);
 }

@@ -11,10 +11,9 @@ import {
 } from '../keepalived/masking/needed-words.ts';
 import { listUncertainFiles, type UncertainFile } from '../keepalived/masking/remaining-secrets.ts';
 import { getComparedBytes, passwordLabelPattern } from '../keepalived/masking/vrrp-passwords.ts';
-import { factsFileName } from '../keepalived/node-facts.ts';
 import type { ReadInput } from '../keepalived/node-input.ts';
 import { readNodeConfigurations } from '../keepalived/read-nodes.ts';
-import { type CollectedNode, encodeFacts, usualConfiguration } from './collect-node.ts';
+import { type CollectedNode, usualConfiguration, withFacts } from './collect-node.ts';
 import { collectFindings } from './findings.ts';
 
 /** The nodes of one command, by the names of their directories. */
@@ -39,10 +38,6 @@ export function addHarmlessWords(node: CollectedNode, words: readonly string[]):
     .filter((word) => texts.some((text) => text.includes(word)))
     .sort();
   return harmlessWords.length === 0 ? node : withFacts(node, { ...node.facts, harmlessWords });
-}
-
-function withFacts(node: CollectedNode, facts: CollectedNode['facts']): CollectedNode {
-  return { ...node, facts, files: new Map(node.files).set(factsFileName, encodeFacts(facts)) };
 }
 
 /**

@@ -68,6 +68,23 @@ check_vip() { # ADDRESS
     "cannot migrate it. Otherwise delete the address from lo."
 }
 
+# Prints only a wrong place, so that a normal failover does not change the facts.
+check_place() { # ADDRESS INTERFACE|'' PREFIX-LENGTH
+  local interface length
+  node_find_addresses "$1" | while read -r _ interface length; do
+    if [[ $interface == lo || $interface/$length == "${2:-$interface}/$3" ]]; then continue; fi
+    echo "stop place $1,$interface,$length $1 is $interface/$length, but keepalived.conf says ${2:-$interface}/$3." \
+      "Reload Keepalived if the file has changed. Otherwise find out what has added the address."
+  done
+}
+
+check_route() { # ip4|ip6 ADDRESS PREFIX-LENGTH TABLE
+  node_check_route_agent '' '18|keepalived' "$1" "$2/$3" "$4" | sed -E 's/ expires [0-9]+sec//' | print_stops route "$2,$3,$4"
+}
+
+# `collect` runs no agent.
+node_call_agent_monitor() { :; }
+
 check_file() { # USER GROUP run|read FILE [must-be-safe]
   # Keepalived takes the word after an unquoted script for the account, so that word may be a password.
   if [[ -n $1 ]] && ! id -- "$1" &>/dev/null; then

@@ -19,7 +19,9 @@ function assembleChecks(): string {
   const texts = new Set([checks]);
   // The loop also visits the texts that it adds.
   for (const text of texts)
-    for (const name of text.match(/\b(?:node_\w+|report_systemd_unit_problem|is_cluster_created_by_migration)\b/g) ?? [])
+    for (const name of text.match(
+      /\b(?:node_\w+|report_systemd_unit_problem|is_cluster_created_by_migration)\b/g,
+    ) ?? [])
       if (!own.has(name)) texts.add(available.get(name) ?? '');
   return [...texts].join('\n');
 }
@@ -44,10 +46,25 @@ function listFileChecks(
 
 function listVipChecks({ instances }: NodeConfiguration): string[][] {
   return instances.flatMap((instance) =>
-    instance.addresses.flatMap(({ address, device = instance.interface.value }) =>
-      device === 'lo' ? [] : [['check_vip', address.text]],
+    instance.addresses.flatMap(({ address, prefixLength, device = instance.interface.value }) =>
+      device === 'lo'
+        ? []
+        : [
+            ['check_vip', address.text],
+            ['check_place', address.text, instance.virtualInterface ? '' : (device ?? ''), `${prefixLength}`],
+          ],
     ),
   );
+}
+
+function listRouteChecks({ instances }: NodeConfiguration): string[][] {
+  return instances
+    .flatMap(({ virtualRoutes }) => virtualRoutes)
+    .flatMap(({ family, destination: { address, prefixLength }, table }) =>
+      address
+        ? [['check_route', family === 'ipv6' ? 'ip6' : 'ip4', address.text, `${prefixLength}`, `${table}`]]
+        : [],
+    );
 }
 
 const maxStops = 200;
@@ -61,6 +78,7 @@ export async function askForStops(
 ): Promise<PreflightFacts | undefined> {
   const calls = [
     ...listVipChecks(configuration),
+    ...listRouteChecks(configuration),
     ...listFileChecks(configuration, presentFiles),
     ...services.map(({ unit }) => ['check_unit', unit]),
   ].map((words) => words.map(quoteText).join(' '));

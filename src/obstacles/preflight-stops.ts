@@ -10,6 +10,7 @@ import { parseIpAddress } from '../keepalived/words/ip-address.ts';
 import { getResourceLookupTables } from '../plan/contents.ts';
 import type { Plan, PlanAddress } from '../plan/plan.ts';
 import type { TranslateOptions } from '../plan/translate-options.ts';
+import { unwrapAgent } from '../plan/wrapped-agents.ts';
 import { joinWithAnd } from '../text/phrases.ts';
 import { obstacleFindings } from './findings.ts';
 
@@ -60,6 +61,40 @@ function isRunByCluster({ plan, subject }: Situation): boolean {
   );
 }
 
+function isVipMisplaced(situation: Situation): boolean {
+  const [address = '', device, length] = situation.subject.split(',');
+  const vip = findVip(situation, address);
+  const planned = vip && getOwnProperty(vip.interfaces, situation.node);
+  if (!vip || planned === undefined) return false;
+  return vip.prefixLength !== Number(length) || (!vip.leaves && planned !== device);
+}
+
+/** The hosts of one `collect` need not form one cluster, so the other holder must be in the plan too. */
+function isVipSplit(situation: Situation): boolean {
+  const holders = situation.configurations.filter(({ facts }) =>
+    facts?.preflight?.stops.some(({ kind, subject }) => kind === 'split' && subject === situation.subject),
+  );
+  return holders.length > 1 && findVip(situation, situation.subject) !== undefined;
+}
+
+/** Only the agent Route fails beside another route. kp2pcm's own agent adds every default route. */
+function isAddedByRouteAgent({ plan, subject, configurations }: Situation): boolean {
+  const [address = '', length, wantedTable] = subject.split(',');
+  return (
+    !isUpdate(configurations) &&
+    getResourceLookupTables(plan).primitives.some(({ agent, attributes }) => {
+      const { destination = '', table = '254', family } = attributes;
+      const [network = '', bits = family === 'ip6' ? '128' : '32'] = destination.split('/');
+      return (
+        unwrapAgent(agent) === 'ocf:heartbeat:Route' &&
+        hasAddress([network], address) &&
+        bits === length &&
+        table === wantedTable
+      );
+    })
+  );
+}
+
 /** For each kind of stop in preflight-checks.sh, the condition under which preflight checks it. */
 const conditions: Readonly<Record<string, (situation: Situation) => boolean>> = {
   host: () => true,
@@ -70,6 +105,9 @@ const conditions: Readonly<Record<string, (situation: Situation) => boolean>> = 
   watchdog: (one) => joinsCluster(one) && one.plan.cluster.watchdog?.device === one.subject,
   checker: runsChecker,
   vip: (one) => findVip(one, one.subject) !== undefined,
+  place: isVipMisplaced,
+  split: isVipSplit,
+  route: isAddedByRouteAgent,
   file: ({ plan, node, subject }) =>
     plan.scripts?.some((one) => one.node === node && one.path === subject && one.access !== 'look') ?? false,
   unit: ({ plan, subject }) => listAgents(plan).includes(`systemd:${subject}`),
@@ -102,7 +140,12 @@ function findProblemOfPcs(releases: string, plan: Plan, syntax: string): string 
     : `pcs ${version} has another syntax than the commands of the plan. Translate again with --pcs ${fitting[0]}`;
 }
 
-function listStopsOfNode({ node, facts }: NodeConfiguration, configurations: readonly NodeConfiguration[], plan: Plan, syntax: string): Stop[] {
+function listStopsOfNode(
+  { node, facts }: NodeConfiguration,
+  configurations: readonly NodeConfiguration[],
+  plan: Plan,
+  syntax: string,
+): Stop[] {
   if (!facts?.preflight) return [];
   const { stops, releases = '' } = facts.preflight;
   const text = findProblemOfPcs(releases, plan, syntax);
@@ -140,7 +183,9 @@ export function warnOfPreflightStops(
   syntax: TranslateOptions['pcs'] = 'portable',
 ): Diagnostic[] {
   const stops = [
-    ...configurations.flatMap((configuration) => listStopsOfNode(configuration, configurations, plan, syntax)),
+    ...configurations.flatMap((configuration) =>
+      listStopsOfNode(configuration, configurations, plan, syntax),
+    ),
     ...listStopsBetweenNodes(configurations),
   ];
   return [...groupByKey(stops, ({ text }) => text).values()].map((same) => {

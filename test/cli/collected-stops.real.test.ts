@@ -86,6 +86,26 @@ ip address add 192.0.2.50/32 dev lo; ip address change 192.0.2.2/24 dev eth0 val
       );
     });
 
+    it('names a misplaced VIP, a split brain, and a route that the agent Route cannot add', async () => {
+      const conf = (priority: number): string =>
+        buildSampleKeepalivedConf(
+          priority,
+          'virtual_routes {\n0.0.0.0/0 via 192.0.2.9\n198.51.100.0/24 via 192.0.2.9\n203.0.113.7 via 192.0.2.9\n}\n',
+        );
+      const login = (length: number, route: string): string =>
+        `ip link set eth0 up; ip address add 192.0.2.50/${length} dev eth0
+ip route add default via 192.0.2.8; ip route add ${route} via 192.0.2.8`;
+      writeHost('lb1', { [main]: conf(150), login: login(24, '198.51.100.0/24 proto 18') });
+      writeHost('lb2', { [main]: conf(100), login: login(32, '203.0.113.7') });
+      await collect('lb1', 'lb2');
+      expect((await judge('lb1/', 'lb2/')).lines.toSorted()).toEqual([
+        'KP695 lb1 and lb2: 192.0.2.50 is on more than one node',
+        'KP695 lb2: 192.0.2.50 is eth0/32, but keepalived.conf says eth0/24',
+        expect.stringMatching(/^KP695 lb2: this node has its own route to 203\.0\.113\.7\/32 /),
+      ]);
+      expect((await judge('--agents=fast', 'lb1/', 'lb2/')).lines.join()).not.toContain('route');
+    });
+
     it('does not record an argument that Keepalived takes for an account', async () => {
       writeHost('lb1', {
         [main]: buildSampleKeepalivedConf(100, 'notify_master /usr/local/bin/up --password=hunter2\n'),
@@ -130,7 +150,12 @@ mkdir -p /var/lib/kp2pcm/cluster; (cd /var/lib/kp2pcm/cluster && ${stateFiles})`
       ['that a rollback has stopped', running, 'echo none >made-cluster', []],
       ['that has replaced the one of kp2pcm', running, 'echo 0a1b >made-cluster', ['KP777', 'setup']],
       ['of the user', running, 'true', ['KP777', 'setup']],
-      ['that is migrated, and stopped here', 'ActiveState=inactive\nUnitFileState=masked\n', 'true', undefined],
+      [
+        'that is migrated, and stopped here',
+        'ActiveState=inactive\nUnitFileState=masked\n',
+        'true',
+        undefined,
+      ],
       ['that is migrated, with Keepalived enabled again', running, 'touch cutover-begun', undefined],
     ])('has the stops of preflight for a cluster %s', async (_, keepalived, stateFiles, kinds) => {
       expect(await collectWithCluster(keepalived, stateFiles)).toEqual(kinds);

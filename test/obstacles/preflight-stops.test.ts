@@ -48,7 +48,9 @@ describe('a finding of collect', () => {
 
   it('counts on a node that joins a migrated cluster only if an update checks it', () => {
     const listCodes = (kind: string, first: Partial<NodeFacts>) =>
-      judgeNodes({ facts: [first, buildFacts(2, stopAt(kind, vip))] }).obstacles.map(({ code }) => code);
+      judgeNodes({ facts: [first, buildFacts(2, stopAt(kind, vip))] })
+        .verdict.risks.filter(({ kind }) => kind === 'refused-by-preflight')
+        .map(({ code }) => code);
     const vip = judge([]).plan.instances[0]?.addresses[0]?.address;
     const migrated = { ...buildFacts(1, {}), preflight: undefined };
     expect(listCodes('vip', buildFacts(1, {}))).toEqual(['KP695']);

@@ -9,6 +9,7 @@ import {
   type MaskedNode,
   maskCollectedNodes,
 } from '../../collect/masked-copies.ts';
+import { addSplitBrains, type ConnectedNode } from '../../collect/split-brain.ts';
 import { reportUncertainFiles } from '../../collect/unmasked-secrets.ts';
 import { commandLineFindings } from '../../diagnostics/catalogue.ts';
 import { factsFileName } from '../../keepalived/node-facts.ts';
@@ -21,7 +22,7 @@ import { readRecordedArguments } from '../output-directory/output-directory-orig
 import { type CommandResult, exitCodes, failWithUsageError, type Session } from '../session.ts';
 import { checkDestinations, getHostOfDestination, recordLogin } from './logins.ts';
 import { isMaskedDirectory, readHarmlessWords, writeNodeDirectory } from './node-directory.ts';
-import { ConnectionError, createRootLogin, type RemoteShell } from './remote-shell.ts';
+import { ConnectionError, createRootLogin } from './remote-shell.ts';
 
 /** Runs `kp2pcm collect HOST…`. The command line names each directory, so that no node can choose where it is written. */
 export async function runCollectCommand(session: Session): Promise<CommandResult> {
@@ -44,17 +45,24 @@ export async function runCollectCommand(session: Session): Promise<CommandResult
   const results: CommandResult[] = [];
   // To compare the VRRP passwords, masking needs all nodes at once. Exact copies are written as soon as they arrive.
   for (const batch of masks ? [words] : words.map((destination) => [destination])) {
-    const nodes = new Map<string, CollectedNode>();
+    const connected = new Map<string, ConnectedNode>();
+    using shells = new DisposableStack();
     // The hosts are asked one after the other, because ssh may prompt for a password.
     for (const destination of batch) {
-      const { value: node, diagnostics } = await askHost(destination, logIn);
+      const { value, diagnostics } = await askHost(destination, logIn, shells);
       const harmless = [
         ...notSecret,
         ...readHarmlessWords(resolve(session.io.cwd, getDirectory(destination))),
       ];
-      if (node) nodes.set(getHostOfDestination(destination), addHarmlessWords(node, harmless));
-      results.push({ exitCode: node ? exitCodes.done : exitCodes.toolMissing, diagnostics });
+      if (value)
+        connected.set(getHostOfDestination(destination), {
+          ...value,
+          node: addHarmlessWords(value.node, harmless),
+        });
+      results.push({ exitCode: value ? exitCodes.done : exitCodes.toolMissing, diagnostics });
     }
+    const nodes = await addSplitBrains(connected);
+    shells.dispose();
     const masked = masks ? maskCollectedNodes(nodes, describeTranslation) : undefined;
     for (const destination of batch) {
       const [host, directory] = [getHostOfDestination(destination), getDirectory(destination)];
@@ -121,14 +129,17 @@ function listNodeArguments(directories: readonly string[], cwd: string): readonl
   );
 }
 
+/** The connection stays open in `shells`. If it breaks later, further questions get no answer. */
 async function askHost(
   destination: string,
   logIn: ReturnType<typeof createRootLogin>,
-): Promise<Reported<CollectedNode | undefined>> {
-  let shell: RemoteShell | undefined;
+  shells: DisposableStack,
+): Promise<Reported<ConnectedNode | undefined>> {
   try {
-    shell = await logIn(destination);
-    return await collectNode(destination, shell.ask);
+    const shell = shells.adopt(await logIn(destination), (one) => one.close());
+    const { value: node, diagnostics } = await collectNode(destination, shell.ask);
+    const ask: ConnectedNode['ask'] = (code) => shell.ask(code).catch(() => []);
+    return { value: node && { node, ask }, diagnostics };
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error;
     const failure = report(collectFindings.unreachable, {
@@ -136,8 +147,6 @@ async function askHost(
       ...error.explain(destination),
     });
     return { value: undefined, diagnostics: [failure] };
-  } finally {
-    shell?.close();
   }
 }
 
