@@ -94,7 +94,7 @@ ip address add 192.0.2.50/32 dev lo; ip address change 192.0.2.2/24 dev eth0 val
         );
       const login = (length: number, route: string): string =>
         `ip link set eth0 up; ip address add 192.0.2.50/${length} dev eth0
-ip route add default via 192.0.2.8; ip route add ${route} via 192.0.2.8`;
+ip route add unreachable default; ip route add ${route} via 192.0.2.8`;
       writeHost('lb1', { [main]: conf(150), login: login(24, '198.51.100.0/24 proto 18') });
       writeHost('lb2', { [main]: conf(100), login: login(32, '203.0.113.7') });
       await collect('lb1', 'lb2');
