@@ -14,8 +14,8 @@ export interface DirectorEvent {
 
 /** The standard profile stops the four VIPs one after the other, before it starts them. A failback is such a move. */
 export const moveCeilingMs = 1000;
-/** Keepalived's own failover time, with advert_int 1. Its measured loss depends on the moment of its last advert. */
-const deathCeilingMs = 3600;
+/** Keepalived's longest failover time with advert_int 1, and the starts of the four VIPs, which are half of a move. */
+const deathCeilingMs = 3600 + moveCeilingMs / 2;
 
 const powerOn: Step = ({ cluster }, node) => cluster.powerOn(node);
 const setCables =
