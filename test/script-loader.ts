@@ -1,8 +1,15 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { selectCode } from '../src/emit/scripts/conditional-code.ts';
 
 const callOfMain = '\nmain "$@"\n';
+
+/** Returns the parts of a library that the page of migrate.sh uses. */
+export function selectPartsOfPage(page: string, library: string): string {
+  const [, features = ''] = /^USES=\(([^)]*)/m.exec(page) ?? [];
+  return selectCode(library.slice(library.search(/^# === /m)), features.split(/\s+/));
+}
 
 /** Lets migrate.sh run although a test has edited its fixed code. */
 export function allowEdits(script: string): string {

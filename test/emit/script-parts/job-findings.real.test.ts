@@ -5,7 +5,7 @@ import nodeFunctions from '../../../src/collect/node-functions.sh?raw';
 import { useTemporaryDirectory } from '../../cli/cli-run.ts';
 import { buildNodeFiles, judgeNodes, type Setup, trackScript } from '../../obstacles/judged-nodes.ts';
 import { requireRoot, requireTool } from '../../require-tool.ts';
-import { replaceMain } from '../../script-loader.ts';
+import { replaceMain, selectPartsOfPage } from '../../script-loader.ts';
 import { type Files, runOnNodeWithJobs } from './node-with-jobs.ts';
 
 const workplace = useTemporaryDirectory();
@@ -31,7 +31,7 @@ async function translatePair(files: Files, { setup = {} as Setup, accepted = '',
   const { stderr } = await workplace.kp2pcm(['-o', 'out', 'lb1', 'lb2']);
   const read = (name: string) => readFileSync(workplace.path('out', name), 'utf8');
   const script = replaceMain(
-    read('migrate.sh'),
+    read('migrate.sh') + selectPartsOfPage(read('migrate.sh'), read('kp2pcm-library.sh')),
     `${stubs}
     systemctl() { if [[ $1 != show ]]; then command systemctl --root=/ "$@"; fi; }
     query_nodes() { node_output=$("\${@:2}" | sed 's/^/lb1 /'); }

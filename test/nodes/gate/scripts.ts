@@ -1,6 +1,6 @@
 import { formatVersionWithChecksum, thisBuild } from '../../../src/emit/build-identity.ts';
 import { libraryName } from '../../../src/emit/output-files.ts';
-import { selectCode } from '../../../src/emit/scripts/conditional-code.ts';
+import { selectPartsOfPage } from '../../script-loader.ts';
 import { CollectedNodes } from '../services/migration.ts';
 import { type Form, getOwnAddress, listKeepalivedFiles, listNodes } from './forms.ts';
 
@@ -55,10 +55,9 @@ export const omitBuildIdentity = (script: string): string =>
  */
 export function identifyForm(form: Form): Files {
   const files = translateForm(form);
-  const [, features = ''] =
-    /^USES=\(([^)]*)/m.exec(files.find(({ name }) => name === 'migrate.sh')?.text ?? '') ?? [];
+  const page = files.find(({ name }) => name === 'migrate.sh')?.text ?? '';
   return files.map(({ name, text }) => ({
     name,
-    text: omitBuildIdentity(name === libraryName ? selectCode(text, features.split(/\s+/)) : text),
+    text: omitBuildIdentity(name === libraryName ? selectPartsOfPage(page, text) : text),
   }));
 }
