@@ -60,7 +60,7 @@ main() {
   # Each VIP is served from lo until Keepalived has it: ip addr add, ip addr del, ip addr replace, ip route replace and
   # ip route del, with arp_ignore and promote_secondaries for that time. attrd_updater passes the order to start on.
 #if ipv6
-  # IPv6 also needs ip neigh add and ip neigh del, with proxy_ndp, proxy_delay, forwarding and accept_ra.
+  # IPv6 also needs ip neigh replace and ip neigh del, with proxy_ndp, proxy_delay, forwarding and accept_ra.
 #end
 #if several-groups
   # Runs systemctl start keepalived on these nodes at the same moment. If a VIP then moves, a guard that

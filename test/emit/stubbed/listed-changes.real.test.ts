@@ -91,7 +91,8 @@ describe('the first page names each change', () => {
     expectOnlyListedChanges(world, 'rollback.sh', '--destroy-cluster');
   });
 
-  // The simulated nodes lack the users' scripts, disks and servers, so the scripts must go on after a failed check.
+  // The simulated nodes lack the users' scripts, disks and servers, so the scripts must go on after a failed check,
+  // and must not copy from those files.
   it.runIf(runsEverything).each(translatedCases.map(({ name }) => name))('of the fixture %s', (name) => {
     const plan = translateFixtureToPlan(name);
     const world = removeAfterTest(new ReactingWorld(plan));
@@ -100,6 +101,11 @@ describe('the first page names each change', () => {
     );
     for (const script of ['migrate.sh', 'rollback.sh']) {
       world.editScript(script, /^exit_if_problems_found\(\) \{.*$/m, '$&\n  problems=0');
+      world.editScript(
+        script,
+        /^(?:\w+_secrets(?:_of_commands)?|install_script_copies)\(\) \{$/gm,
+        '$&\n  return 0',
+      );
       world.writeFile('calls', '');
       const { output } = world.runScript(script, [
         '--yes',

@@ -10,7 +10,7 @@ const readingCalls: readonly RegExp[] = [
   /^ip (?:-\w+ )*\w+ (?:show|get)\b/,
   /^pcs (?:--force )?(?:-f|status) /,
   /^(?:cibadmin|crm_attribute|attrd_updater) .*--(?:query|empty)\b/,
-  /^crm_resource --(?:wait|locate)\b/,
+  /^crm_resource (?:--resource \S+ )?--(?:wait|locate|get-parameter)\b/,
   /^corosync-(?:cmapctl -g|quorumtool -s|qdevice-tool -s|qnetd-tool -l)/,
   /^(?:nft list|ipset (?:list|save)|ip6?tables\S*-save|keepalived --config-test|firewall-cmd .*--(?:list|get|state))/,
 ];
