@@ -77,7 +77,7 @@ node_hide_quoted_text() { # FILE
 }
 
 # A pause, a wait for the network, a test of keepalived.conf and the removal of a PID file set nothing up.
-node_is_idle_start_command() { [[ /$1 == */?(-)@(sleep|*wait-online|nm-online|keepalived|rm) ]]; } # PROGRAM
+node_is_idle_start_command() { [[ /${1%% *} == */?(-)@(sleep|*wait-online|nm-online|keepalived|rm) ]]; } # COMMAND
 
 node_report_unit_without_starter() { # KEEPALIVED-UNIT UNIT
   local state command="enable $2"
