@@ -77,7 +77,7 @@ main() {
 #end
   start_keepalived_on_all_nodes # systemctl start keepalived and systemctl enable keepalived, as before the migration
 #if network-agents
-  # Deletes the firewall rules of the agent no-accept, with nft or iptables.
+  # Deletes the firewall rules of the agent no-accept, with nft delete table or iptables.
   remove_no_accept_rules
 #end
 
