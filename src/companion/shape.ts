@@ -7,7 +7,7 @@ import {
   report,
   type Span,
 } from '../../grammar/source/diagnostic.ts';
-import { askIfMeant } from '../text/set-phrases.ts';
+import { askIfMeant } from '../text/phrases.ts';
 import { getMsPerTimeUnit } from '../text/time-units.ts';
 import { companionFindings } from './findings.ts';
 

@@ -1,7 +1,7 @@
 import { groupByKey } from '../collections/group-by-key.ts';
 import { formatFileAndLine, type Plan, type PlanWarning } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
-import { turnQuestionIntoStatement } from '../text/set-phrases.ts';
+import { endSentence } from '../text/phrases.ts';
 import { keepFirstItems, renderListItem } from './comment-text.ts';
 
 /** A warning that kp2pcm.yaml does not accept. */
@@ -38,13 +38,13 @@ export function summarizeWarning({ code, summary, from, isExisting, isNew }: Ope
   const places = [...new Set(from.map(formatFileAndLine))];
   const more = places.length > maxPlaces ? ` and ${places.length - maxPlaces} more` : '';
   const reference = [code, ...places.slice(0, maxPlaces)].join(', ') + more;
-  return escapeToSingleLine(`${label}: ${turnQuestionIntoStatement(summary)} (${reference}).`);
+  return escapeToSingleLine(`${label}: ${summary} (${reference}).`);
 }
 
 function explainWarning({ detail = '', help }: OpenWarning): string {
   // Further lines are a table or a piece of a file. They do not fit into a list, and the help refers to them.
   const [firstLine, ...more] = detail.split('\n');
-  const fix = help === undefined ? '' : `Help: ${help.replace(/(?<![.?])$/, '.')}`;
+  const fix = help === undefined ? '' : `Help: ${endSentence(help)}`;
   return escapeToSingleLine(`${firstLine} ${more.length > 0 ? 'MIGRATION.md says what to do.' : fix}`.trim());
 }
 

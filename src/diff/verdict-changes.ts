@@ -1,6 +1,7 @@
 import { judgePlan, type Verdict } from '../emit/report/gain-and-cost/verdict.ts';
 import type { Plan } from '../plan/plan.ts';
 import { escapeToSingleLine } from '../shell/quote-text.ts';
+import { endSentence } from '../text/phrases.ts';
 
 /** Returns sentences about a changed verdict, and about the warnings that kp2pcm.yaml did not accept before. */
 export function describeVerdictChanges(before: Plan, after: Plan): string[] {
@@ -43,8 +44,10 @@ export function describeChangedFaults(before: Plan, after: Plan): string[] {
   };
   return [
     ...listProblemsOnlyIn(after, before).map(
-      (summary) => `New problem in the Keepalived configuration: ${summary}.`,
+      (summary) => `New problem in the Keepalived configuration: ${endSentence(summary)}`,
     ),
-    ...listProblemsOnlyIn(before, after).map((summary) => `No longer reported as a problem: ${summary}.`),
+    ...listProblemsOnlyIn(before, after).map(
+      (summary) => `No longer reported as a problem: ${endSentence(summary)}`,
+    ),
   ].map(escapeToSingleLine);
 }

@@ -386,6 +386,7 @@ function summariseResourceGroupForPlan(group: MovingGroup): PlanInstance {
  */
 function createManualStepsForUntranslatedLines(outcomes: readonly Fate[]): ManualStep[] {
   return listUntranslatedLines(outcomes).map(({ subject, instruction, from }) => ({
+    warning: pacemakerFindings.byHand.code,
     title: `Carry over ${subject}`,
     instruction,
     when: 'before',

@@ -15,7 +15,6 @@ import {
 } from '../keepalived/words/bound-directive.ts';
 import { deriveLocationConstraintId } from '../plan/element-ids.ts';
 import {
-  buildDirectiveOutcome,
   type Clone,
   type ClusterSettings,
   type Constraint,
@@ -31,6 +30,7 @@ import {
   type Resource,
   toSourcePosition,
 } from '../plan/plan.ts';
+import { buildDirectiveOutcome, type Workaround } from '../plan/workaround.ts';
 import { pacemakerFindings } from './findings.ts';
 
 export type RuleOutcome = FateInWords & { readonly directive: BoundDirective };
@@ -122,7 +122,7 @@ export function explainLinesInReport<Kind extends FateKind>(
   directives: readonly (BoundDirective | undefined)[],
   outcome: Kind,
   reason: string,
-  ...[workaround = '']: [Extract<Kind, LossKind>] extends [never] ? [] : [wayOut: string]
+  ...[workaround = '']: [Extract<Kind, LossKind>] extends [never] ? [] : [workaround: Workaround]
 ): RuleOutcome[] {
   return recordHowLinesAreTranslated(directives, buildDirectiveOutcome(outcome, reason, workaround));
 }
@@ -156,7 +156,15 @@ export function requireManualStep(
   const instruction = `${reason} ${workaround}`;
   return {
     outcomes: explainLinesInReport([...walkDirectiveTree(from)], 'manual', reason, workaround),
-    manualSteps: [{ title, instruction, when: 'before', from: listSourcePositions(from) }],
+    manualSteps: [
+      {
+        warning: pacemakerFindings.byHand.code,
+        title,
+        instruction,
+        when: 'before',
+        from: listSourcePositions(from),
+      },
+    ],
     diagnostics: [reportManualStep(from[0].path, instruction, from[0].directive.span)],
   };
 }

@@ -1,6 +1,5 @@
 import type { Diagnostic } from '../../grammar/source/diagnostic.ts';
 import { groupByKey } from '../collections/group-by-key.ts';
-import { turnQuestionIntoStatement } from '../text/set-phrases.ts';
 import { type FailoverFault, toSourcePosition } from './plan.ts';
 
 /**
@@ -42,7 +41,7 @@ export function listExistingKeepalivedProblems(diagnostics: readonly Diagnostic[
   return mergeDuplicateKeepalivedProblems(found)
     .sort((one, other) => rankDiagnosticBySeverity(one) - rankDiagnosticBySeverity(other))
     .map(({ summary, detail = '', help, at, notes }) => ({
-      summary: turnQuestionIntoStatement(summary),
+      summary,
       detail,
       ...(help !== undefined && { help }),
       from: [at, ...notes.map((note) => note.at)].flatMap((place) => (place ? toSourcePosition(place) : [])),

@@ -384,9 +384,10 @@ export type LossKind = (typeof lossKinds)[number];
  * The rating of one translated line of keepalived.conf, such as `exact`, and the reason for it. The ratings
  * `approximate` and `manual` also come with a workaround for the user, in the field `wayOut`.
  */
-export type FateInWords =
-  | { readonly fate: LossKind; readonly reason: string; readonly wayOut: string }
-  | { readonly fate: Exclude<FateKind, LossKind>; readonly reason: string; readonly wayOut?: never };
+export type FateInWords = { readonly reason: string; readonly isOptional?: true } & (
+  | { readonly fate: LossKind; readonly wayOut: string }
+  | { readonly fate: Exclude<FateKind, LossKind>; readonly wayOut?: never }
+);
 
 /** Records how one line of keepalived.conf was translated, where that line is, and which mapping rule translated it. */
 export type Fate = Place &
@@ -402,14 +403,6 @@ export type Fate = Place &
      */
     readonly rule: string;
   };
-
-/**
- * Builds the record that says how well a line of keepalived.conf was translated, and why. The workaround for the user
- * is included only if the line was approximated or needs manual work.
- */
-export function buildDirectiveOutcome(outcome: FateKind, reason: string, workaround: string): FateInWords {
-  return needsWorkaround(outcome) ? { fate: outcome, reason, wayOut: workaround } : { fate: outcome, reason };
-}
 
 export function needsWorkaround(translationRating: FateKind): translationRating is LossKind {
   return lossKinds.some((kind) => kind === translationRating);
@@ -434,6 +427,8 @@ export interface ManualStep {
   readonly kind?: 'fencing' | 'failback' | 'nfs-server' | 'edit-notify-scripts' | 'create-resource';
   /** The ID of the resource that the user must create. */
   readonly resource?: string;
+  /** The code of a warning about the same lines that has the whole text of this task. */
+  readonly warning?: string;
   /** A short heading for the task. */
   readonly title: string;
   /** A description of what to do, and of what happens if the task is skipped. */

@@ -8,3 +8,8 @@ export function joinWithAnd(names: readonly string[]): string {
   if (names.length > 6) return `${names.slice(0, 5).join(', ')} and ${names.length - 5} more`;
   return names.length < 2 ? (names[0] ?? '') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
+
+export const askIfMeant = (name: string): string => `did you mean '${name}'?`;
+
+/** Adds a full stop, unless the text already ends as a sentence or a question. */
+export const endSentence = (text: string): string => text.replace(/(?<![.?])$/, '.');

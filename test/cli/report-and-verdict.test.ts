@@ -21,7 +21,7 @@ describe('the warnings in the report', () => {
   it('name a typo once for both nodes, with its code, its place and the correction', async () => {
     const report = await readReport(trackScript('script /opt/alive\nfail 2'));
     expect(report.match(/.*KP101.*/g)).toEqual([
-      "- [ ] **Warning: unknown keyword 'fail' in vrrp_script.** Keepalived logs the line and ignores it. Fix: check whether you meant 'fall'. (KP101, vrrp_script chk/fail in lb1.conf, lb2.conf)",
+      "- [ ] **Warning: unknown keyword 'fail' in vrrp_script.** Keepalived logs the line and ignores it. Fix: did you mean 'fall'? (KP101, vrrp_script chk/fail in lb1.conf, lb2.conf)",
     ]);
   });
 

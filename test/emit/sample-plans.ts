@@ -1,19 +1,19 @@
 import { finalizeMigrationPlan } from '../../src/emit/commands/finalize-plan.ts';
 import { joinAsShellWords } from '../../src/mapping/script-arguments.ts';
 import { deriveLocationConstraintId } from '../../src/plan/element-ids.ts';
-import {
-  buildDirectiveOutcome,
-  type Constraint,
-  type Fate,
-  type Origin,
-  type Plan,
-  type PlanBody,
-  type PlanFile,
-  type PlanInstance,
-  type PlanNode,
-  type Primitive,
-  type Resource,
+import type {
+  Constraint,
+  Fate,
+  Origin,
+  Plan,
+  PlanBody,
+  PlanFile,
+  PlanInstance,
+  PlanNode,
+  Primitive,
+  Resource,
 } from '../../src/plan/plan.ts';
+import { buildDirectiveOutcome } from '../../src/plan/workaround.ts';
 import { agentText, getAgentInstallPath } from '../../templates/agents/index.ts';
 
 const buildSourceLocation = (file: string, line: number) => ({ file, line, column: 3 });

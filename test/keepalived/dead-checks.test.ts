@@ -76,7 +76,7 @@ describe('the plan’s list of faults in track scripts', () => {
       'vrrp_script health runs only /opt/ask',
     ],
     ['a definition after its use', '', 'health', workingScript, 'health is tracked before it is defined'],
-    ['a misspelt name', workingScript, 'healht', '', "healht is not defined; probably 'health' is meant"],
+    ['a misspelt name', workingScript, 'healht', '', "healht is not defined; did you mean 'health'?"],
     ['a comma after its name', workingScript, 'health,', '', "the comma is part of 'health,'"],
   ])('has a vrrp_script that is broken by %s', (_, before, tracked, after, summary) => {
     expect(listFaultSummaries(translateTwoNodes(before, tracked, after))).toEqual([summary]);

@@ -6,7 +6,7 @@ import { escapeMarkdownIncludingBackticks } from '../../src/emit/render.ts';
 import { renderReportAndRunbook } from '../../src/emit/report/report.ts';
 import { translateGiven } from '../../src/pipeline/check-and-translate.ts';
 import { escapeToSingleLine } from '../../src/shell/quote-text.ts';
-import { turnQuestionIntoStatement } from '../../src/text/set-phrases.ts';
+import { endSentence } from '../../src/text/phrases.ts';
 import { runsEverything } from '../all-inputs.ts';
 import { corpusCases } from '../corpus.ts';
 import {
@@ -44,13 +44,13 @@ function listEntriesAbout(
   { code, summary }: Diagnostic,
   linesByTitle: ReadonlyMap<string, readonly string[]>,
 ): string[] {
-  const title = escapeMarkdownIncludingBackticks(escapeToSingleLine(turnQuestionIntoStatement(summary)));
+  const title = escapeMarkdownIncludingBackticks(escapeToSingleLine(endSentence(summary)));
   return (linesByTitle.get(title) ?? []).filter((line) => line.includes(`(${code}`));
 }
 
 /** Some configurations have thousands of warnings, so the report is not searched again for each of them. */
 const indexLinesByTitle = (report: string) =>
-  groupByKey(report.split('\n'), (line) => /^- (?:\[.\] )?\*\*[^:]*: (.*?)\.\*\*/.exec(line)?.[1] ?? '');
+  groupByKey(report.split('\n'), (line) => /^- (?:\[.\] )?\*\*[^:]*: (.*?[.?])\*\*/.exec(line)?.[1] ?? '');
 
 function listDeadLinks(documents: readonly Artefact[]): string[] {
   const anchors = documents.flatMap(({ name, text }) => [

@@ -3,7 +3,6 @@
 // installed with kp2pcm, and is not in the repository of the reader.
 
 import { getOwnProperty } from '../../../grammar/source/own-property.ts';
-import { shortenSectionsOfRunbook } from '../../text/set-phrases.ts';
 
 /** What a reviewer needs to know of each page that the report may cite. */
 const pageSummaries: Readonly<Record<string, string>> = {
@@ -57,8 +56,7 @@ export function linkReferences(
 }
 
 function replaceNameOfReport(text: string): string {
-  return shortenSectionsOfRunbook(text).replace(
-    /([.!?]\** |^- )?(?<![\w/.-])MIGRATION\.md\b/gm,
-    (_, start?: string) => (start === undefined ? 'this report' : `${start}This report`),
+  return text.replace(/([.!?]\** |^- )?(?<![\w/.-])MIGRATION\.md\b/gm, (_, start?: string) =>
+    start === undefined ? 'this report' : `${start}This report`,
   );
 }

@@ -38,7 +38,7 @@ export function groupDirectivesByReason(
   const matchingDirectives = directiveOutcomes.filter(({ fate }) => fate === outcomeKind);
   const groups = groupByKey(matchingDirectives, ({ reason, wayOut }) => JSON.stringify([reason, wayOut]));
   return [...groups.values()].map((members) => {
-    const [{ reason, wayOut = '' }] = members;
+    const [{ reason, wayOut = '', isOptional = false }] = members;
     const directives = [...groupByKey(members, ({ path }) => path)].map(([path, places]) => ({
       path,
       places: formatSourceFileNames(places, allFiles),
@@ -47,6 +47,7 @@ export function groupDirectivesByReason(
       reason,
       /** The workaround that MIGRATION.md suggests for these directives, or an empty string if none is needed. */
       wayOut,
+      isOptional,
       directives: directives.slice(0, maxListedDirectives),
       /** The number of further directives that were left out of the list. */
       moreCount: Math.max(0, directives.length - maxListedDirectives),

@@ -10,7 +10,6 @@ import type { Fate, ManualStep, Plan } from '../../plan/plan.ts';
 import { listRehearsalObstacles } from '../../plan/rehearsal-obstacles.ts';
 import { escapeToSingleLine, formatTerminalSafeJson } from '../../shell/quote-text.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
-import { findExample, isOptionalWorkaround } from '../../text/set-phrases.ts';
 import { type Artefact, type ArtefactName, runbookMark, runbookName } from '../output-files.ts';
 import { renderTemplate } from '../render.ts';
 import { findAgentOfFile } from '../scripts/agent-files.ts';
@@ -237,22 +236,8 @@ export function buildProcedure(plan: Plan, hasStepForData: boolean) {
 
 type DirectiveGroup = ReturnType<typeof groupDirectivesByReason>[number];
 
-const hasOptionalWorkaround = ({ wayOut }: DirectiveGroup): boolean => isOptionalWorkaround(wayOut);
-
 function referToOptionalWorkaround(group: DirectiveGroup): DirectiveGroup {
-  return hasOptionalWorkaround(group) ? { ...group, wayOut: 'See “Optional workarounds”.' } : group;
-}
-
-/** Replaces the example at the end of a reason with the code of an open warning that has the same example. */
-function referToExampleInWarning(group: DirectiveGroup, { warnings = [] }: Plan): DirectiveGroup {
-  const example = findExample(group.reason);
-  if (example === undefined) return group;
-  const warning = warnings.find(
-    ({ detail, accepted }) => accepted === undefined && detail?.includes(example),
-  );
-  return warning
-    ? { ...group, reason: group.reason.replace(example, `${warning.code} above has an example.`) }
-    : group;
+  return group.isOptional ? { ...group, wayOut: 'See “Optional workarounds”.' } : group;
 }
 
 /** Collects what behaves differently. The differences of notify scripts stand in the section about these scripts. */
@@ -268,9 +253,9 @@ function listDifferences(plan: Plan, hasNotifySection: boolean, hasDeviations: b
   );
   const approximations = listInexactTranslations(plan);
   return {
-    differs: differs.map((group) => referToExampleInWarning(referToOptionalWorkaround(group), plan)),
+    differs: differs.map(referToOptionalWorkaround),
     notifyDiffers: notifyDiffers.map(referToOptionalWorkaround),
-    optionalWorkarounds: [...differs, ...notifyDiffers].filter(hasOptionalWorkaround),
+    optionalWorkarounds: [...differs, ...notifyDiffers].filter(({ isOptional }) => isOptional),
     approximations,
     hasDifferences: differs.length + approximations.length > 0,
     otherDifferences: joinWithAnd([

@@ -1,7 +1,7 @@
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { rankDiagnosticBySeverity } from '../../plan/failover-faults.ts';
 import { formatFileAndLine, type ManualStep, type Plan, type PlanWarning } from '../../plan/plan.ts';
-import { turnQuestionIntoRemedy, turnQuestionIntoStatement } from '../../text/set-phrases.ts';
+import { endSentence } from '../../text/phrases.ts';
 import { listRisks } from './gain-and-cost/risks.ts';
 import { createPlaceFormatter } from './places.ts';
 
@@ -18,7 +18,7 @@ export function buildWarningSections(plan: Plan) {
   const all = [...(plan.warnings ?? [])].sort((one, other) => rank(one) - rank(other));
   const describe = ({ code, summary, from, notes = [], isExisting }: PlanWarning) => ({
     label: isExisting ? 'Existing problem' : 'Warning',
-    summary: turnQuestionIntoStatement(summary),
+    summary: endSentence(summary),
     reference: [code, formatPlaces(from)].filter((part) => part !== '').join(', '),
     notes: notes.map((note) => ({ text: note.text, places: formatPlaces(note.from) })),
   });
@@ -43,8 +43,7 @@ function explainWarning({ code, detail = '', help }: PlanWarning, { manualSteps 
   // The manual step about fencing says the same as the warning, and links to the choices in the runbook.
   const step = code === fencingCode ? manualSteps.find(isStepAboutFencing) : undefined;
   if (step) return `${step.title}. ${step.instruction}`;
-  const remedy = help === undefined ? suggestGeneralRemedy(code) : turnQuestionIntoRemedy(help);
-  return `${detail} Fix: ${remedy.replace(/\.$/, '')}.`.trimStart();
+  return `${detail} Fix: ${endSentence(help ?? suggestGeneralRemedy(code))}`.trimStart();
 }
 
 /** The codes below KP200 are about lines that Keepalived reads differently from how they were probably meant. */
@@ -61,20 +60,17 @@ function suggestGeneralRemedy(code: string): string {
 export function removeWarningsFromSteps(plan: Plan): ManualStep[] {
   const { warnings = [] } = plan;
   const hasFencingWarning = warnings.some(({ code }) => code === fencingCode);
-  const open = warnings.filter(({ accepted, detail }) => accepted === undefined && detail !== undefined);
-  const byPlace = groupByKey(
-    open.flatMap((warning) => warning.from.map((place) => ({ place, warning }))),
-    ({ place }) => formatFileAndLine(place),
+  const openCodesAndPlaces = new Set(
+    warnings.flatMap(({ code, accepted, from }) =>
+      accepted === undefined ? from.map((place) => `${code} ${formatFileAndLine(place)}`) : [],
+    ),
   );
   return plan.manualSteps.flatMap((step) => {
     if (hasFencingWarning && isStepAboutFencing(step)) return [];
-    const candidates = step.from.flatMap((place) => byPlace.get(formatFileAndLine(place)) ?? []);
-    const restated = candidates.find(({ warning }) => restatesWarning(step, warning))?.warning;
-    return restated ? { ...step, instruction: `See ${restated.code} under “Warnings”.` } : step;
+    const { warning, from } = step;
+    const isRestated =
+      warning !== undefined &&
+      from.some((place) => openCodesAndPlaces.has(`${warning} ${formatFileAndLine(place)}`));
+    return isRestated ? { ...step, instruction: `See ${warning} under “Warnings”.` } : step;
   });
-}
-
-/** True if a rule has built the step from the texts of the warning. The first letter of the help may be a capital there. */
-function restatesWarning({ instruction }: ManualStep, { detail = '', help = '' }: PlanWarning): boolean {
-  return instruction === detail || (instruction.includes(detail) && instruction.includes(help.slice(1)));
 }

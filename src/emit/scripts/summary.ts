@@ -11,7 +11,6 @@ import { testedSystems } from '../../plan/tested-systems.ts';
 import { findWarnings } from '../../plan/warnings.ts';
 import { escapeToSingleLine } from '../../shell/quote-text.ts';
 import { joinWithAnd } from '../../text/phrases.ts';
-import { turnQuestionIntoStatement } from '../../text/set-phrases.ts';
 import { describeDowntimeOfScripts, listResourcesStartedBeforeVips } from '../report/downtime.ts';
 import { listDroppedVips, listNewOutages } from '../report/gain-and-cost/costs.ts';
 import { getCodeOfRisk, isAboutData, listRisks } from '../report/gain-and-cost/risks.ts';
@@ -114,10 +113,10 @@ function describeExistingProblems({ warnings = [] }: Plan): Sentence {
   return open.length > 0 && `In the current setup, ${quoted.join(' Also, ')}${more}`;
 }
 
-/** The first line of a warning about a split brain names only the cause. The next sentence has the effect. */
-function quoteProblem({ code, summary, detail }: PlanWarning): string {
-  const effect = splitBrainCodes.includes(code) ? detail?.split(/(?<=\.) /, 1) : undefined;
-  return [`${turnQuestionIntoStatement(summary)} (${code}).`, ...(effect ?? [])].join(' ');
+/** The first line of a warning about a split brain names only the cause. */
+function quoteProblem({ code, summary }: PlanWarning): string {
+  const effect = splitBrainCodes.includes(code) ? ' Several nodes can become master (split brain).' : '';
+  return `${summary} (${code}).${effect}`;
 }
 
 const isVerdictAgainstMigration = (plan: Plan): boolean =>

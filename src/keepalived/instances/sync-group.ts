@@ -1,6 +1,6 @@
 import { findSimilarName } from '../../../grammar/directives/index.ts';
 import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
-import { askIfMeant } from '../../text/set-phrases.ts';
+import { askIfMeant } from '../../text/phrases.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { GlobalDefinitions } from '../global-settings.ts';
 import { readTrackLists, type TrackEntry, type TrackLists } from '../tracking/track-entries.ts';

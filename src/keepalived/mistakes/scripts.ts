@@ -1,7 +1,7 @@
 import { findSimilarName } from '../../../grammar/directives/index.ts';
 import { type Diagnostic, report, sameAfterMigration } from '../../../grammar/source/diagnostic.ts';
 import { isReleaseAtLeast, type Release } from '../../../grammar/source/release.ts';
-import { askIfMeant } from '../../text/set-phrases.ts';
+import { askIfMeant } from '../../text/phrases.ts';
 import { keepalivedFindings } from '../findings.ts';
 import type { NodeConfiguration, ScriptUser, VrrpScript } from '../node-configuration.ts';
 import { listVirtualServerScripts } from '../services/script-files.ts';

@@ -20,7 +20,7 @@ import {
   type Release,
   suggestKeepalivedVersionFlagValue,
 } from '../../../grammar/source/release.ts';
-import { askIfMeant } from '../../text/set-phrases.ts';
+import { askIfMeant } from '../../text/phrases.ts';
 import { keepalivedFindings } from '../findings.ts';
 import { adviseOnUnknownBlock, describeBlockPath } from './misplaced-blocks.ts';
 import type { OpenBlock } from './open-block.ts';

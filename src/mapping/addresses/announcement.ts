@@ -1,6 +1,7 @@
 import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts';
 import type { Announcement } from '../../keepalived/instances/announcement.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
+import type { Workaround } from '../../plan/workaround.ts';
 import { explainLinesInReport, type RuleOutcome } from '../contribution.ts';
 import { genericNames, getMigrationAdviceForKeyword } from '../default-outcomes/index.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
@@ -16,7 +17,7 @@ export const defaultArpCount = 5;
 /** What the report adds about repeated announcements: a sentence on what is not repeated, and the workaround. */
 interface RefreshLimit {
   readonly reason: string;
-  readonly workaround: string;
+  readonly workaround: Workaround;
 }
 
 export const announcement: Rule = {
@@ -36,7 +37,7 @@ export const announcement: Rule = {
     const limit: RefreshLimit = skipsIpv6
       ? {
           reason: ' IPaddr2 does this only for IPv4. It announces an IPv6 VIP only when it starts.',
-          workaround: `To repeat the announcement of an IPv6 VIP, translate with \`--agents fast\`. ${advice}`,
+          workaround: `To repeat the announcement of an IPv6 VIP, translate with \`--agents fast\`. ${advice.wayOut}`,
         }
       : { reason: '', workaround: advice };
     const instanceConfigs = groups.flatMap(({ source }) => listInstanceConfigsOfAllNodes(source));

@@ -9,7 +9,7 @@ import { formatIpAddress, isLinkLocal } from '../../keepalived/words/ip-address.
 import type { ElementIds } from '../../plan/element-ids.ts';
 import type { Primitive } from '../../plan/plan.ts';
 import { migratingAgent } from '../../plan/vip-agents.ts';
-import { noActionUnless } from '../../text/set-phrases.ts';
+import { joinWorkarounds, needNoActionUnless, type Workaround } from '../../plan/workaround.ts';
 import {
   type Contribution,
   createPrimitive,
@@ -56,7 +56,7 @@ function describeExactlyTranslatedVipOptions({ address, unusual, preferredLft }:
 /** A feature of a VIP entry that is lost in the translation, with its workaround. */
 interface AddressLoss {
   readonly reason: string;
-  readonly workaround: string;
+  readonly workaround: Workaround;
   readonly diagnostic?: Diagnostic;
 }
 
@@ -141,10 +141,11 @@ function translateVipLabel({ id, address, interfaces }: MovingAddress) {
     const labelText = label === '' ? 'an empty label' : `label ${label}`;
     return {
       reason: `${labelText.replace(/^./, (first) => first.toUpperCase())} is left out: ${why}.`,
-      workaround:
-        `${noActionUnless} a program uses the label. In that case, use the same short label ` +
-        'of the form interface:word in all files, reload Keepalived and translate again. ' +
-        `Alternatively, set a label after the migration with \`pcs resource update ${id} iflabel=web\`.`,
+      workaround: needNoActionUnless(
+        'a program uses the label. In that case, use the same short label ' +
+          'of the form interface:word in all files, reload Keepalived and translate again. ' +
+          `Alternatively, set a label after the migration with \`pcs resource update ${id} iflabel=web\`.`,
+      ),
       diagnostic: report(pacemakerFindings.labelTooLong, {
         summary: `${labelText} is left out: ${why}`,
         at: address.entries[place]?.configured.from.directive.span,
@@ -383,12 +384,11 @@ function translateSingleVip(group: MovingGroup, vip: MovingAddress, isTaken: boo
         isRepeatedOnNode ? 'An earlier line' : 'The first node',
       );
       const lineLosses = [...losses, ...[label.lost[place], conflict].flatMap((loss) => loss ?? [])];
-      const workarounds = new Set(lineLosses.map((loss) => loss.workaround));
       return explainLinesInReport(
         [configured.from],
         chooseFidelity(lineLosses),
         (lineLosses.length > 0 ? lineLosses.map((loss) => loss.reason) : reasons).join(' '),
-        [...workarounds].join(' '),
+        joinWorkarounds(lineLosses.map((loss) => loss.workaround)),
       );
     }),
     diagnostics: [...labelsLost.slice(0, 1), ...losses].flatMap(({ diagnostic }) => diagnostic ?? []),

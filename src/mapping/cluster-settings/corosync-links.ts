@@ -44,6 +44,7 @@ export const corosyncLinkPerInterface: Rule = {
       ],
       manualSteps: [
         {
+          warning: clusterFindings.interfaceWithoutLink.code,
           title: 'Give Corosync a link on each network that VRRP used',
           instruction: `${summary}. ${detail} To prevent this, ${remedy}, and translate again.`,
           when: 'before',

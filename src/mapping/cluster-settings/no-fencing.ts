@@ -3,7 +3,6 @@
 import { type Diagnostic, report } from '../../../grammar/source/diagnostic.ts';
 import type { ManualStep } from '../../plan/plan.ts';
 import { listProtectionChoices } from '../../plan/protection.ts';
-import { nameSectionOfRunbook } from '../../text/set-phrases.ts';
 import { pacemakerFindings } from '../findings.ts';
 import { hasReplicatedData } from '../model/replicated-data.ts';
 import type { RuleContext } from '../rule.ts';
@@ -41,7 +40,7 @@ export function askForDecisionOnFencing(context: RuleContext): ManualStep {
     kind: 'fencing',
     title: 'Decide on fencing',
     instruction:
-      `${risk} ${nameSectionOfRunbook('Protection from split brain')} lists the choices. ` +
+      `${risk} “Protection from split brain” in RUNBOOK.md lists the choices. ` +
       (hasReplicatedData(context)
         ? 'Replicated data needs fencing. Without it, two nodes can promote their copies, and the writes of one are lost.'
         : 'Data on shared disks needs fencing. Without such data, you can accept KP303 with your reason in kp2pcm.yaml.'),

@@ -3,7 +3,6 @@ import { indexVipsByAddress } from '../../cluster/cluster-nodes.ts';
 import { isNodeName } from '../../cluster/node-name.ts';
 import { parseIpAddress, toIpAddressKey } from '../../keepalived/words/ip-address.ts';
 import { thirdMachine } from '../../plan/advice.ts';
-import { nameSectionOfRunbook } from '../../text/set-phrases.ts';
 import { describeOriginOfClusterElement, listSourcePositions } from '../contribution.ts';
 import type { MovingAddress, MovingGroup } from '../model/moving-group.ts';
 import { listNodesByPreference } from '../model/scores.ts';
@@ -55,7 +54,7 @@ export const quorumDevice: Rule = {
           title: `Prepare the quorum device ${host}`,
           instruction:
             `${host} must run pcsd and corosync-qnetd, and every node needs the package corosync-qdevice. ` +
-            `${nameSectionOfRunbook('The quorum device')} has the commands.`,
+            `“The quorum device” in RUNBOOK.md has the commands.`,
           when: 'before',
           from: listSourcePositions([at]),
         },

@@ -1,4 +1,4 @@
-import { noActionUnless } from '../../text/set-phrases.ts';
+import { needNoActionUnless } from '../../plan/workaround.ts';
 import type { OutcomeEntry } from './entry.ts';
 
 /** Describes what happens in the migration to each keepalived.conf keyword for VIPs and gratuitous ARP. */
@@ -10,9 +10,11 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
       'Keepalived announced its VIPs a second time, with a delay after it became MASTER. ' +
       'The resource agents announce a VIP only in the first seconds after it starts.',
     workaround: (names) =>
-      `${noActionUnless} a neighbour misses the first announcement. In that case, ` +
-      `run \`pcs resource update ${names.vipResource} arp_count_refresh=1\` for each VIP resource. ` +
-      'The agent then repeats the announcement at each monitor operation.',
+      needNoActionUnless(
+        'a neighbour misses the first announcement. In that case, ' +
+          `run \`pcs resource update ${names.vipResource} arp_count_refresh=1\` for each VIP resource. ` +
+          'The agent then repeats the announcement at each monitor operation.',
+      ),
   },
   {
     keywords: { global_defs: ['vrrp_garp_master_repeat'], vrrp_instance: ['garp_master_repeat'] },
@@ -31,9 +33,11 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
       'so that the neighbours kept the right MAC address. ' +
       'The resource agent does so at each monitor operation (arp_count_refresh).',
     workaround: (names) =>
-      `${noActionUnless} you want another interval. In that case, change the monitor interval, ` +
-      `for example with \`pcs resource update ${names.vipResource} op monitor interval=60s ` +
-      'timeout=20s`. With a longer interval, Pacemaker also notices a missing VIP later.',
+      needNoActionUnless(
+        'you want another interval. In that case, change the monitor interval, ' +
+          `for example with \`pcs resource update ${names.vipResource} op monitor interval=60s ` +
+          'timeout=20s`. With a longer interval, Pacemaker also notices a missing VIP later.',
+      ),
     otherKinds: ['equivalent'],
   },
   {
@@ -54,9 +58,11 @@ export const addressOutcomes: readonly OutcomeEntry[] = [
       'IPaddr2 announces an IPv4 VIP once a second. In all other cases, the resource agents wait 200 ms (arp_interval). ' +
       'They do not limit the rate across different VIPs.',
     workaround: (names) =>
-      `${noActionUnless} a switch drops announcements. In that case, ` +
-      `run \`pcs resource update ${names.vipResource} arp_interval=1000\` for each of the other VIPs. ` +
-      'Each VIP is then announced five times, once a second.',
+      needNoActionUnless(
+        'a switch drops announcements. In that case, ' +
+          `run \`pcs resource update ${names.vipResource} arp_interval=1000\` for each of the other VIPs. ` +
+          'Each VIP is then announced five times, once a second.',
+      ),
   },
   {
     keywords: { global_defs: ['vrrp_min_garp'] },

@@ -1,5 +1,5 @@
 import type { FateKind, LossKind } from '../../plan/plan.ts';
-import { noActionUnless } from '../../text/set-phrases.ts';
+import { needNoActionUnless, type Workaround } from '../../plan/workaround.ts';
 
 /**
  * The resource names and addresses that appear in the example commands of the report. They are taken from the user's
@@ -46,7 +46,7 @@ interface CommonFields {
  */
 export type OutcomeEntry = CommonFields &
   (
-    | { readonly kind: LossKind; readonly workaround: string | ((names: ExampleNames) => string) }
+    | { readonly kind: LossKind; readonly workaround: Workaround | ((names: ExampleNames) => Workaround) }
     | { readonly kind: Exclude<FateKind, LossKind>; readonly workaround?: never }
   );
 
@@ -54,7 +54,8 @@ export type OutcomeEntry = CommonFields &
  * The report's advice on how to change the failover time after the migration. It is shown for VRRP timers such as
  * advert_int, which Corosync's token timeout replaces.
  */
-export const tokenTimeoutAdvice =
-  `${noActionUnless} failover is too slow or starts too early. ` +
-  'In that case, set `token` under `cluster` in kp2pcm.yaml and translate again. Use at least 400 ms, ' +
-  'or 3000 ms with fencing. Otherwise a node that pauses briefly is considered failed.';
+export const tokenTimeoutAdvice = needNoActionUnless(
+  'failover is too slow or starts too early. ' +
+    'In that case, set `token` under `cluster` in kp2pcm.yaml and translate again. Use at least 400 ms, ' +
+    'or 3000 ms with fencing. Otherwise a node that pauses briefly is considered failed.',
+);

@@ -1,10 +1,5 @@
-import {
-  buildDirectiveOutcome,
-  type FateInWords,
-  type FateKind,
-  fateKinds,
-  type PlanBody,
-} from '../../plan/plan.ts';
+import { type FateInWords, type FateKind, fateKinds, type PlanBody } from '../../plan/plan.ts';
+import { buildDirectiveOutcome, toWorkaroundFields, type WorkaroundFields } from '../../plan/workaround.ts';
 import { addressOutcomes } from './addresses.ts';
 import { daemonOutcomes } from './daemon.ts';
 import { electionOutcomes } from './election.ts';
@@ -66,18 +61,23 @@ export const defaultOutcomePaths: readonly string[] = [...entriesByPath.keys()];
  */
 export function getDefaultTranslationOfKeyword(path: readonly string[], names = genericNames): FateInWords {
   const { kind, reason, workaround = '' } = lookUpHowKeywordIsTranslated(path);
-  return buildDirectiveOutcome(kind, reason, typeof workaround === 'string' ? workaround : workaround(names));
+  return buildDirectiveOutcome(
+    kind,
+    reason,
+    typeof workaround === 'function' ? workaround(names) : workaround,
+  );
 }
 
 /**
  * Returns the report's standard advice for a keyword that cannot be translated fully, such as garp_master_refresh.
- * Returns an empty string if the keyword needs no advice.
+ * Its text is empty if the keyword needs no advice.
  */
 export function getMigrationAdviceForKeyword(
   keywordPath: readonly string[],
   namesForExampleCommands = genericNames,
-): string {
-  return getDefaultTranslationOfKeyword(keywordPath, namesForExampleCommands).wayOut ?? '';
+): WorkaroundFields {
+  const outcome = getDefaultTranslationOfKeyword(keywordPath, namesForExampleCommands);
+  return toWorkaroundFields(outcome.wayOut === undefined ? '' : outcome);
 }
 
 /**

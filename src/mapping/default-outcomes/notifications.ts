@@ -1,4 +1,4 @@
-import { noActionUnless } from '../../text/set-phrases.ts';
+import { needNoActionUnless } from '../../plan/workaround.ts';
 import type { OutcomeEntry } from './entry.ts';
 
 const explainTranslationOfNotifyScript = (when: string) =>
@@ -37,10 +37,11 @@ export const notificationOutcomes: readonly OutcomeEntry[] = [
     kind: 'approximate',
     reason:
       'Keepalived sent mail at state changes. A Pacemaker alert now sends mail from the node on which a resource group starts or stops.',
-    workaround:
-      `${noActionUnless} you need mail about the other state changes. ` +
-      'In that case, send it from notify_backup and notify_fault of the instance, and translate again. ' +
-      'The agent ocf:kp2pcm:notify runs these commands on every node that becomes BACKUP or enters FAULT.',
+    workaround: needNoActionUnless(
+      'you need mail about the other state changes. ' +
+        'In that case, send it from notify_backup and notify_fault of the instance, and translate again. ' +
+        'The agent ocf:kp2pcm:notify runs these commands on every node that becomes BACKUP or enters FAULT.',
+    ),
     otherKinds: ['not-needed'],
   },
   {

@@ -1,4 +1,4 @@
-import { noActionUnless } from '../../text/set-phrases.ts';
+import { needNoActionUnless } from '../../plan/workaround.ts';
 import type { OutcomeEntry } from './entry.ts';
 
 /** Describes what happens in the migration to each keyword for track scripts and other tracked objects. */
@@ -79,10 +79,11 @@ export const trackingOutcomes: readonly OutcomeEntry[] = [
       'priority or entered FAULT within a fraction of a second. Pacemaker has no BFD. ' +
       'A cloned agent pings the neighbour instead, and needs seconds to detect a failure. ' +
       'A location rule with the same weight uses the result.',
-    workaround:
-      `${noActionUnless} the ping is too slow or not a sufficient test. ` +
-      'In that case, run a BFD daemon such as that of FRR, track a vrrp_script that queries it (`vtysh ' +
-      '-c "show bfd peers"`), and translate again.',
+    workaround: needNoActionUnless(
+      'the ping is too slow or not a sufficient test. ' +
+        'In that case, run a BFD daemon such as that of FRR, track a vrrp_script that queries it (`vtysh ' +
+        '-c "show bfd peers"`), and translate again.',
+    ),
     otherKinds: ['exact', 'not-needed'],
     otherKindsByPath: {
       'vrrp_sync_group/track_bfd': ['exact', 'equivalent', 'not-needed'],

@@ -3,7 +3,7 @@ import { listInstanceConfigsOfAllNodes } from '../../cluster/failover-cluster.ts
 import { groupByKey } from '../../collections/group-by-key.ts';
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep, Primitive } from '../../plan/plan.ts';
-import { noActionUnless } from '../../text/set-phrases.ts';
+import { needNoActionUnless } from '../../plan/workaround.ts';
 import {
   createPrimitive,
   describeOriginOfClusterElement,
@@ -120,9 +120,11 @@ function recordHowVirtualMacsWereTranslated({ cluster, groups }: RuleContext): R
       'approximate',
       'Keepalived sent regular announcements from the virtual MAC address, so that switches remembered ' +
         'it. Switches now learn it when a VIP starts, and from every packet that the node sends from it.',
-      `${noActionUnless} a switch forgets the MAC address. ` +
-        `In that case, run \`pcs resource update ${example?.id} arp_count_refresh=1\`. ` +
-        'The agent then announces an IPv4 VIP from the virtual MAC address at each monitor operation.',
+      needNoActionUnless(
+        'a switch forgets the MAC address. ' +
+          `In that case, run \`pcs resource update ${example?.id} arp_count_refresh=1\`. ` +
+          'The agent then announces an IPv4 VIP from the virtual MAC address at each monitor operation.',
+      ),
     );
   };
   return [

@@ -10,7 +10,7 @@ import {
 } from '../../keepalived/words/bound-directive.ts';
 import { readBoolean } from '../../keepalived/words/reading-log.ts';
 import type { Alert, FateInWords, PlanFile } from '../../plan/plan.ts';
-import { noActionUnless } from '../../text/set-phrases.ts';
+import { needNoActionUnless } from '../../plan/workaround.ts';
 import { isStoredUnchangedInCib } from '../carried-values.ts';
 import {
   describeOriginOfClusterElement,
@@ -339,7 +339,7 @@ const noGroup = {
   fate: 'manual',
   reason:
     'The alert recognises a failover by the VIPs. This instance or sync group has no VIP of its own, so no mail is sent about it.',
-  wayOut: `${noActionUnless} you want these mails. In that case, let your monitoring report the failovers.`,
+  ...needNoActionUnless('you want these mails. In that case, let your monitoring report the failovers.'),
 } as const;
 const noRecipient = {
   fate: 'manual',
@@ -379,7 +379,7 @@ function recordHowMailSettingsWereTranslated(
       'The Pacemaker alert “mail” sends one mail per recipient from the node where the resource group ' +
       'starts (MASTER) or stops (BACKUP, FAULT, Stopping). It sends no mail about BACKUP when a node ' +
       'starts, or about FAULT on a node where the group is not active.',
-    wayOut: getMigrationAdviceForKeyword(['vrrp_instance', 'smtp_alert']),
+    ...getMigrationAdviceForKeyword(['vrrp_instance', 'smtp_alert']),
   } as const;
   return [
     ...findSmtpAlertLines(configuration).flatMap((line) =>

@@ -5,7 +5,7 @@ import type { Companion } from '../../companion/companion.ts';
 import type { NodeConfiguration, NotifyScript } from '../../keepalived/node-configuration.ts';
 import { type BoundDirective, findLinesByKeyword } from '../../keepalived/words/bound-directive.ts';
 import type { ManualStep } from '../../plan/plan.ts';
-import { noActionUnless } from '../../text/set-phrases.ts';
+import { needNoActionUnless } from '../../plan/workaround.ts';
 import {
   buildOperationsThatIgnoreFailures,
   type Contribution,
@@ -179,10 +179,11 @@ function findNotifyDeletedLineWithoutScript({ instance }: NotifyMember): BoundDi
 }
 
 const cloudWorkaround = 'A manual step describes what to do.';
-const vipFailureWorkaround =
-  `${noActionUnless} you want a notification when only a VIP fails. ` +
-  'In that case, create an alert, which is notified of every failed monitor: ' +
-  '`pcs alert create path=/usr/local/sbin/state-alert id=state`.';
+const vipFailureWorkaround = needNoActionUnless(
+  'you want a notification when only a VIP fails. ' +
+    'In that case, create an alert, which is notified of every failed monitor: ' +
+    '`pcs alert create path=/usr/local/sbin/state-alert id=state`.',
+);
 
 const eventDescriptions: Record<NotifyScript['event'], string> = {
   master:

@@ -8,7 +8,7 @@ import { groupByKey } from '../../collections/group-by-key.ts';
 import { nameSettingsAgainstFailback } from '../../keepalived/instances/failback-advice.ts';
 import type { VrrpInstance } from '../../keepalived/node-configuration.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import { exampleLabel, noActionUnless } from '../../text/set-phrases.ts';
+import { needNoActionUnless } from '../../plan/workaround.ts';
 import {
   type Contribution,
   createCloneLimitedToNodes,
@@ -55,7 +55,7 @@ export const preemption: Rule = {
             [configured.preempts.from],
             kind,
             words.join(' '),
-            mismatch?.wayOut ?? failbackWorkaround,
+            mismatch?.workaround ?? failbackWorkaround,
           );
         }),
         diagnostics: [
@@ -129,7 +129,7 @@ function warnThatPreemptionSettingsDiffer(group: MovingGroup, isFailbackDisabled
       'the preferred node applies to all nodes, so the VIPs stay where the check fails.';
     return {
       example: detail,
-      wayOut: `To keep that failover, ${help}, and translate again.`,
+      workaround: `To keep that failover, ${help}, and translate again.`,
       diagnostic: report(pacemakerFindings.nopreemptOnSomeNodes, {
         at,
         ...details,
@@ -141,9 +141,10 @@ function warnThatPreemptionSettingsDiffer(group: MovingGroup, isFailbackDisabled
   }
   return {
     example,
-    wayOut:
-      `${noActionUnless} the group must ${isFailbackDisabled ? '' : 'not '}fail back to the preferred node. ` +
-      `In that case, use nopreempt ${where}, or nowhere, and translate again.`,
+    workaround: needNoActionUnless(
+      `the group must ${isFailbackDisabled ? '' : 'not '}fail back to the preferred node. ` +
+        `In that case, use nopreempt ${where}, or nowhere, and translate again.`,
+    ),
     diagnostic: report(pacemakerFindings.nopreemptOnSomeNodes, { at, ...details }),
   };
 }
@@ -178,7 +179,7 @@ function describeNopreemptMismatchInSyncGroup(
 ) {
   const example = sticky
     ? `A sync group moves only if all of its instances do, and ${nopreemptNames} never takes the VIPs back. Pacemaker does not move them back either.`
-    : `${exampleLabel} the preferred node returns. In Keepalived, ${nopreemptNames} keeps the whole sync group where it is, but Pacemaker moves the group back.`;
+    : `Example: the preferred node returns. In Keepalived, ${nopreemptNames} keeps the whole sync group where it is, but Pacemaker moves the group back.`;
   return {
     example,
     where: 'in all instances of the sync group',
@@ -196,12 +197,12 @@ function describeNopreemptMismatchBetweenNodes(
   const [best, example] = sticky
     ? [
         'The node with the highest priority has nopreempt, so in Pacemaker no node takes the VIPs back.',
-        `${exampleLabel} a node without nopreempt returns with a higher priority than the active node, ` +
+        'Example: a node without nopreempt returns with a higher priority than the active node, ' +
           'or gains one through a weight. Keepalived moves the VIPs to that node, but Pacemaker does not.',
       ]
     : [
         'The node with the highest priority does not have nopreempt, so in Pacemaker every node takes the VIPs back.',
-        `${exampleLabel} a node with nopreempt returns with a higher priority than the active node, or gains ` +
+        'Example: a node with nopreempt returns with a higher priority than the active node, or gains ' +
           'one through a weight. Keepalived does not move the VIPs, but Pacemaker moves them to that node.',
       ];
   return {

@@ -6,7 +6,6 @@ import {
 import { ownerPriority } from '../../keepalived/instances/vrrp-instance.ts';
 import { deriveLocationConstraintId } from '../../plan/element-ids.ts';
 import type { Constraint } from '../../plan/plan.ts';
-import { exampleLabel } from '../../text/set-phrases.ts';
 import {
   banFromOtherNodes,
   describeOriginOfClusterElement,
@@ -116,7 +115,7 @@ const samePriority =
   'No action is needed if the group may use that priority. Otherwise give all instances of the sync group the same priority on each node, and translate again.';
 
 const clampExample =
-  `${exampleLabel} the active node reaches this limit, and then the other node does too. ` +
+  'Example: the active node reaches this limit, and then the other node does too. ' +
   'Keepalived leaves the VIPs where they are, but Pacemaker moves them to the node with the higher score.';
 
 const clampReason =

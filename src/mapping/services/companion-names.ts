@@ -7,7 +7,7 @@ import type { NeededBy } from '../../companion/services.ts';
 import type { Located } from '../../companion/shape.ts';
 import { getCheckNameInResourceId } from '../../plan/element-ids.ts';
 import type { PlanBody, Resource } from '../../plan/plan.ts';
-import { askIfMeant } from '../../text/set-phrases.ts';
+import { askIfMeant } from '../../text/phrases.ts';
 import type { MovingGroup } from '../model/moving-group.ts';
 import { findResourceGroupsNeedingService } from '../model/named-groups.ts';
 import { listTrackedNames } from '../model/tracking.ts';

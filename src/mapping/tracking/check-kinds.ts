@@ -249,7 +249,7 @@ const sessions: CheckKind<BfdInstance> = {
         'and its settings make it notice a failure within about 2 to 4 seconds. ' +
         `The BFD session noticed a failure after ${session && computeBfdDetectionTimeMs(session)} ms. ` +
         'The ping does not test whether the neighbour forwards packets.',
-      wayOut: getMigrationAdviceForKeyword(['bfd_instance']),
+      ...getMigrationAdviceForKeyword(['bfd_instance']),
     };
     const neighbourReason = `${id} pings this address. The neighbour no longer needs a BFD daemon.`;
     return {

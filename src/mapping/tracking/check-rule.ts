@@ -85,7 +85,7 @@ export function recordHowTrackLineWasTranslated(
   return from.flatMap((line) =>
     recordHowLinesAreTranslated(
       [line],
-      partial.has(line) ? { fate: 'approximate', reason, wayOut: workaround } : outcome,
+      partial.has(line) ? { ...outcome, fate: 'approximate', reason, wayOut: workaround } : outcome,
     ),
   );
 }

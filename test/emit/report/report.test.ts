@@ -317,3 +317,36 @@ test('the report shows a notify script with its own arguments, those that Keepal
   expect(notify).toContain('  - vrrp_instance A/notify_fault (');
   expect(differences).not.toContain('notify_fault');
 });
+
+describe('the fields of the plan, and not its wording, decide', () => {
+  const place = { file: 'lb1.conf', line: 9, column: 1 };
+
+  test('whether a workaround stands in the runbook', () => {
+    const outcome = { ...place, path: 'a', fate: 'approximate', reason: 'It differs.', rule: 'r' } as const;
+    const [optional, needed] = ['Few users need this.', 'No action is needed unless it rains.'];
+    const fates: Fate[] = [
+      { ...outcome, wayOut: optional, isOptional: true },
+      { ...outcome, wayOut: needed },
+    ];
+    const [report, runbook] = [renderReportText({ ...pair, fates }), renderRunbookText({ ...pair, fates })];
+    expect([report.includes(optional), runbook.includes(optional)]).toEqual([false, true]);
+    expect([report.includes(needed), runbook.includes(needed)]).toEqual([true, false]);
+  });
+
+  test.each([
+    ['open', {}, 'See KP312 under'],
+    ['accepted', { accepted: 'It is known.' }, 'Do it in other words.'],
+    ['about another line', { from: [{ ...place, line: 10 }] }, 'Do it in other words.'],
+    ['of another code', { code: 'KP224' }, 'Do it in other words.'],
+  ])('whether a step refers to a warning that is %s', (_, fields, expected) => {
+    const from = [place];
+    const text = renderReportText({
+      ...pair,
+      warnings: [{ code: 'KP312', summary: 'a is missing', detail: 'Do it.', from, ...fields }],
+      manualSteps: [
+        { warning: 'KP312', title: 'Add a', instruction: 'Do it in other words.', when: 'before', from },
+      ],
+    });
+    expect(text).toContain(`**Add a.** ${expected}`);
+  });
+});

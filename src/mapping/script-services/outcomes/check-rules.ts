@@ -2,8 +2,12 @@ import { type Diagnostic, report } from '../../../../grammar/source/diagnostic.t
 import { groupByKey } from '../../../collections/group-by-key.ts';
 import { companionFindings } from '../../../companion/findings.ts';
 import type { BoundDirective } from '../../../keepalived/words/bound-directive.ts';
-import { buildDirectiveOutcome, type FateInWords } from '../../../plan/plan.ts';
-import { noActionUnless } from '../../../text/set-phrases.ts';
+import type { FateInWords } from '../../../plan/plan.ts';
+import {
+  buildDirectiveOutcome,
+  needNoActionUnless,
+  type WorkaroundFields,
+} from '../../../plan/workaround.ts';
 import { type Contribution, formatInterval, type RuleOutcome } from '../../contribution.ts';
 import { pacemakerFindings } from '../../findings.ts';
 import { formatServiceName, type PlacedService } from '../../model/placed-service.ts';
@@ -34,7 +38,7 @@ interface ReplacedCheckTexts {
   /** The workaround for users who want systemd to keep managing the service. */
   readonly optOutAdvice: string;
   /** Tells the user how to configure the number of times that a service may fail before Pacemaker moves the VIPs. */
-  readonly thresholdAdvice: string;
+  readonly thresholdAdvice: WorkaroundFields;
 }
 
 /**
@@ -69,7 +73,7 @@ function explainWhyServiceReplacesCheck(
         user: { fate: 'not-needed', reason: 'The systemd unit defines the user of the service.' },
         init_fail: { fate: 'not-needed', reason: 'The cluster starts the service and monitors its state.' },
       },
-      rest: { fate: 'approximate', reason: failureText, wayOut: thresholdAdvice },
+      rest: { fate: 'approximate', reason: failureText, ...thresholdAdvice },
     }),
   );
 }
@@ -104,7 +108,9 @@ function explainWhyCheckIsNoLongerNeeded(match: CheckServiceMatch): RuleOutcome[
     weight: 'The score under needed-by in kp2pcm.yaml replaces this weight.',
     optOutAdvice: `If the cluster should not start and stop the service, remove ${id} from kp2pcm.yaml and translate again. The check then only tests the service, as before.`,
     failureText: `A single failed monitor counts as a failure. ${describeRestartPolicy(service)}`,
-    thresholdAdvice: `${noActionUnless} another number of failures should move the VIPs. In that case, ${describeHowToSetThreshold(service)}.`,
+    thresholdAdvice: needNoActionUnless(
+      `another number of failures should move the VIPs. In that case, ${describeHowToSetThreshold(service)}.`,
+    ),
   });
 }
 
@@ -220,7 +226,9 @@ function describeMonitorInterval({ service, intervalMs }: CheckServiceMatch): Fa
     return buildDirectiveOutcome(
       'approximate',
       `Pacemaker monitors ${id}-server every 10 s, the usual interval of its agent.`,
-      `${noActionUnless} a failure must be noticed sooner. In that case, run \`pcs resource update ${id}-server op monitor interval=5s\`.`,
+      needNoActionUnless(
+        `a failure must be noticed sooner. In that case, run \`pcs resource update ${id}-server op monitor interval=5s\`.`,
+      ),
     );
   const configured = service.operations.find(
     ({ name, interval }) => name === 'monitor' && interval,
@@ -230,7 +238,9 @@ function describeMonitorInterval({ service, intervalMs }: CheckServiceMatch): Fa
   return buildDirectiveOutcome(
     'approximate',
     `Pacemaker monitors ${id} every ${configured} instead, as set in kp2pcm.yaml.`,
-    `${noActionUnless} a failure must be noticed sooner. In that case, change the monitor operation of ${id} in kp2pcm.yaml, and translate again.`,
+    needNoActionUnless(
+      `a failure must be noticed sooner. In that case, change the monitor operation of ${id} in kp2pcm.yaml, and translate again.`,
+    ),
   );
 }
 
@@ -246,9 +256,10 @@ function reportThatServiceResourceReplacesCheck(
     'With Keepalived, the check moved the VIPs at once.';
   // Advise the user to set migration-threshold with pcs. Setting it in kp2pcm.yaml would not work for all services,
   // because NFS services have no `meta` key in that file.
-  const thresholdAdvice =
-    `${noActionUnless} the first failure should move the VIPs. In that case, ` +
-    `run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`;
+  const thresholdAdvice = needNoActionUnless(
+    'the first failure should move the VIPs. In that case, ' +
+      `run \`pcs resource meta ${service.what.kind === 'nfs' ? `${id}-server` : id} migration-threshold=1\`.`,
+  );
   // Work out whether the VIPs go down if no node can run the service. Pacemaker starts the members of a resource group
   // in order, so the VIPs go down only if the service comes before them in the group.
   const { place, what } = service;

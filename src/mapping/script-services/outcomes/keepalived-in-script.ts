@@ -155,6 +155,7 @@ function reportScriptsThatControlKeepalived(
   // to edit.
   const files = [...new Set(scripts.flatMap(({ at }) => at?.file ?? []))];
   const step: ManualStep = {
+    warning: diagnostic.code,
     title: `Change what ${what} does`,
     instruction: `This script ${does}${files.length > 0 ? ` (${files.join(', ')})` : ''}. ${detail} ${help[0]?.toUpperCase()}${help.slice(1)}.`,
     when: 'before',

@@ -5,7 +5,7 @@ import { isUnitOfNode } from '../../../keepalived/services/node-units.ts';
 import { getPathOfUserScriptRunByCommand } from '../../../keepalived/services/script-files.ts';
 import { listServiceAliases } from '../../../keepalived/services/service-idioms.ts';
 import { formatFileAndLine, type ManualStep } from '../../../plan/plan.ts';
-import { noActionUnless } from '../../../text/set-phrases.ts';
+import { needNoActionUnless } from '../../../plan/workaround.ts';
 import {
   type Contribution,
   explainLinesInReport,
@@ -64,7 +64,7 @@ function explainThatServiceReplacesNotifyScript({
     [from],
     'approximate',
     `${started} With Keepalived the service kept running in BACKUP, but the cluster stops it there.`,
-    `${noActionUnless} the service should keep running in BACKUP. In that case, ${workaround}`,
+    needNoActionUnless(`the service should keep running in BACKUP. In that case, ${workaround}`),
   );
 }
 

@@ -39,12 +39,14 @@ function convertStorageMessageToManualStep({ code, summary, detail, help, at }: 
   if (code === storageFindings.nfsServerFound.code)
     return {
       kind: 'nfs-server',
+      warning: code,
       title: 'Decide whether the cluster should manage the NFS server',
       instruction: `kp2pcm has found that ${summary}. ${detail} To change that, ${help}.`,
       when: 'after',
       from,
     };
   return {
+    warning: code,
     title: 'Let the cluster manage the disk',
     instruction: `Warning: ${summary}. ${detail} Fix: ${help}. See docs/guide/nfs.md.`,
     when: 'before',
