@@ -14,6 +14,7 @@ interface StoredPlan {
   readonly cluster: { readonly origins: { readonly token: { readonly why: string } } };
   readonly manualSteps: readonly StoredStep[];
   readonly warnings?: readonly StoredWarning[];
+  readonly faults?: readonly { readonly summary: string }[];
 }
 
 const titlesByKind = [
@@ -38,13 +39,20 @@ function addControls(warning: StoredWarning) {
   return { controls: places.map((place) => (unit ? `${place}=${unit}` : place)), ...warning };
 }
 
+/** `diff` identifies a problem by the first line of its warning, which a stored plan has as a statement. */
+const restoreQuestion = (summary: string): string =>
+  summary.replace(/; probably (.*) is meant$/, '; did you mean $1?');
+
 /** Adds the fields that a stored plan has only as sentences. A field that the plan already has is kept. */
 export function addFactsFromSentences<Plan extends StoredPlan>(plan: Plan): Plan {
-  const { cluster, manualSteps, warnings } = plan;
+  const { cluster, manualSteps, warnings, faults } = plan;
   return {
     ...plan,
     cluster: { ...cluster, ...(cluster.origins.token.why.startsWith('as set in ') && { isTokenSet: true }) },
     manualSteps: manualSteps.map(addKindOfStep),
     ...(Array.isArray(warnings) && { warnings: warnings.map(addControls) }),
+    ...(Array.isArray(faults) && {
+      faults: faults.map((fault) => ({ ...fault, summary: restoreQuestion(fault.summary) })),
+    }),
   };
 }

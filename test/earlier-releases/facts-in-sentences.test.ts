@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { describeChangedFaults } from '../../src/diff/verdict-changes.ts';
 import { addFactsFromSentences } from '../../src/earlier-releases/facts-in-sentences.ts';
 import { arrangePreparation } from '../../src/emit/report/preparation.ts';
 import { listAcceptedControls } from '../../src/plan/warnings.ts';
@@ -45,6 +46,14 @@ it('the origin of a token of 1.0.0 shows that kp2pcm.yaml has set it', () => {
   const token = { ...origins.token, why: 'as set in kp2pcm.yaml; Keepalived took up to 3.6 s' };
   const stored = { ...plan, cluster: { ...plan.cluster, origins: { ...origins, token } } };
   expect(addFactsFromSentences(stored).cluster.isTokenSet).toBe(true);
+});
+
+it('a misspelt check in a plan of 1.0.0 is no new problem for diff', () => {
+  const addFault = (summary: string) => ({ ...plan, faults: [{ summary, detail: '', from: [] }] });
+  const stored = addFactsFromSentences(addFault("healht is not defined; probably 'health' is meant"));
+  expect(describeChangedFaults(stored, addFault("healht is not defined; did you mean 'health'?"))).toEqual(
+    [],
+  );
 });
 
 it('a plan that has the fields stays as it is', () => {
