@@ -33,7 +33,7 @@ it.each([
   ['contains a private key', '-----BEGIN RSA PRIVATE KEY-----'],
   ['is larger than 4 MiB', 'x'.repeat(collectLimits.fileBytes + 1)],
 ])('drops a file that %s, even if the node sends it', async (reason, text) => {
-  const { value, diagnostics } = await collectFrom('include /a', () => text);
+  const { value, diagnostics } = await collectFrom('include /a', (path) => (path === '/a' ? text : ''));
   expect(value?.files.has('a')).toBe(false);
   expect(diagnostics[0]?.summary).toContain(reason);
 });
