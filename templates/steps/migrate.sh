@@ -178,7 +178,7 @@ run_cutover_step() {
     probe_followed_clones
 #end
 #if replica-guard
-    # Records in /var/lib/kp2pcm/ that the running primary is the current copy.
+    # attrd_updater marks the running primary as the current copy. An older mark in /var/lib/kp2pcm/ is deleted.
     mark_adopted_primaries
 #end
 #if disks

@@ -99,6 +99,11 @@ describe('the first page names each change', () => {
     const units = plan.resources.flatMap(
       (one) => (one.kind === 'primitive' && /^systemd:(.*)/.exec(one.agent)?.[1]) || [],
     );
+    // Without a server, no copy of a database is the current one.
+    world.writeFile(
+      'fault-before',
+      `if [[ "$name $*" == crm_attribute*'-copy --lifetime reboot --query'* ]]; then echo old && exit; fi\n`,
+    );
     for (const script of ['migrate.sh', 'rollback.sh']) {
       world.editScript(script, /^exit_if_problems_found\(\) \{.*$/m, '$&\n  problems=0');
       world.editScript(

@@ -11,6 +11,7 @@ const readingCalls: readonly RegExp[] = [
   /^pcs (?:--force )?(?:-f|status) /,
   /^(?:cibadmin|crm_attribute|attrd_updater) .*--(?:query|empty)\b/,
   /^crm_resource (?:--resource \S+ )?--(?:wait|locate|get-parameter)\b/,
+  /^drbdadm (?:-c \S+ )?role /,
   /^corosync-(?:cmapctl -g|quorumtool -s|qdevice-tool -s|qnetd-tool -l)/,
   /^(?:nft list|ipset (?:list|save)|ip6?tables\S*-save|keepalived --config-test|firewall-cmd .*--(?:list|get|state))/,
 ];
