@@ -27,6 +27,10 @@ make_room_in_shared_memory() {
 recover_from_lack_of_room() {
   pkill -CONT -x pacemakerd
   if [[ $(systemctl show --value --property ExecMainStatus pacemaker) == 100 ]]; then systemctl start pacemaker; fi
+  # That exit also ends Corosync, and corosync-qdevice then uses up its restarts within seconds.
+  if systemctl is-failed --quiet corosync-qdevice && systemctl is-active --quiet corosync; then
+    systemctl reset-failed corosync-qdevice && systemctl start corosync-qdevice
+  fi
   if ! runs_pacemaker || crm_resource --cleanup --node "$self" >/dev/null; then failed_cleanups=0 && return; fi
   # pacemakerd may also wait for ever with some of its six daemons missing. systemd restarts it after this signal. A
   # complete Pacemaker may only be busy, and its death could get the node fenced.

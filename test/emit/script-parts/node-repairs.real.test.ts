@@ -61,8 +61,18 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
     ['lets pacemakerd give up on the active node', ':', ['-CONT']],
     [
       'starts a Pacemaker that has given up when there is room',
-      'systemctl() { case $1 in show) echo 100 ;; start) echo "$*" >&2 ;; esac; }',
+      'systemctl() { case $1 in show) echo 100 ;; start) echo "$*" >&2 ;; is-failed) false ;; esac; }',
       ['-CONT', 'start pacemaker'],
+    ],
+    [
+      'starts a corosync-qdevice that has given up when there is room',
+      'systemctl() { case $1 in start | reset-failed) echo "$*" >&2 ;; esac; }',
+      ['-CONT', 'reset-failed corosync-qdevice', 'start corosync-qdevice'],
+    ],
+    [
+      'does not start a stopped Corosync for it',
+      'systemctl() { case $* in start*) echo "$*" >&2 ;; is-active*corosync) false ;; esac; }',
+      ['-CONT'],
     ],
   ])('%s', async (_, code, calls) => {
     const command = `{ ${runaway}; rm /dev/shm/full; for _ in 1 2; do make_room_in_shared_memory; done; }`;
