@@ -2,6 +2,8 @@
 # shellcheck disable=SC2046 # one word for each VIP
 locate_all_vips() { locate_vips $(read_resource_parameters "$vip_agents" ip) | grep -v -e %lo$ -e ^fe80:; }
 
+is_no_vip_served() { [[ -z $(locate_all_vips) ]] && inspect_interfaces && ! peer_holds_a_vip; }
+
 # Each command of Pacemaker needs room in /dev/shm. While it is full, no check can report. The limit of 128 MB keeps a
 # runaway writer from getting more of the memory.
 make_room_in_shared_memory() {
@@ -18,7 +20,9 @@ make_room_in_shared_memory() {
     pkill "-$(systemctl is-active --quiet pacemaker && echo STOP || echo CONT)" -x pacemakerd
   fi
   : >"$lacked_room"
-  if ((enlargements++ >= 4)); then return; fi
+  # To replace a dead DC, a standby needs a new connection to its scheduler. It gets 64 MB more only for that.
+  if ((enlargements >= 4)) && { ((enlargements >= 6)) || ! is_no_vip_served; }; then return; fi
+  ((++enlargements))
   echo '/dev/shm is nearly full, and gets 32 MB more.'
   mount -o "remount,size=$((blocks * block_size + (32 << 20)))" /dev/shm
 }

@@ -33,15 +33,19 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
   });
 
   const fill = 'cat /dev/zero >>/dev/shm/full 2>&-';
+  const fillOften = `write_cib; for _ in {1..8}; do ${fill}; make_room_in_shared_memory; done; ${fill}`;
+  const standby = 'ip addr del 10.0.0.50/24 dev eth0; ip addr del 2001:db8::50/64 dev eth0';
   const printSize = 'df -m --output=size /dev/shm | tail -n 1 | xargs >&2';
   it.concurrent.each([
     ['leaves /dev/shm alone while it has room', ':', ['64']],
     ['enlarges a full /dev/shm, and cleans up once', fill, ['--cleanup --node lb1', '96']],
+    ['gives a runaway writer at most 128 MB', fillOften, ['192']],
     [
-      'gives a runaway writer at most 128 MB',
-      `for _ in {1..6}; do ${fill}; make_room_in_shared_memory; done`,
+      'gives a standby no more while its peer has the VIP',
+      `${standby}; ip -n client addr add 10.0.0.50/24 dev eth0; ${fillOften}`,
       ['192'],
     ],
+    ['gives a standby 64 MB more when no node has the VIP', `${standby}; ${fillOften}`, ['256']],
   ])('%s', async (_, code, calls) => {
     expect(await listCalls(code, `{ (watch_cluster); ${printSize}; }`)).toEqual(calls);
   });
