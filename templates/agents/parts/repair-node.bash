@@ -57,10 +57,11 @@ resume_saving_of_cib() { # CURRENT-EPOCH
 }
 
 # Pacemaker would wait for at least a minute. Each attempt can move a disk, so they are 15 s apart.
+# The cleanup covers all nodes, because one that stayed banned could not take over later.
 retry_failed_start() { # RESOURCE
   if ((SECONDS < next_retry)); then return; fi
   next_retry=$((SECONDS + 15))
-  crm_resource --cleanup --force --resource "$1" --node "$self" >/dev/null
+  crm_resource --cleanup --force --resource "$1" >/dev/null
 }
 
 # Without fencing, nothing stops the VIPs of a node whose Pacemaker has failed for good, and its peer starts them too.

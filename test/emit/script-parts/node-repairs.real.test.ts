@@ -8,9 +8,9 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
   const stopped = `lb1='online stop 0 1'`;
   it.concurrent.each([
     [
-      'retries a VIP that could start nowhere, but not at each look',
+      'lets all nodes retry a VIP that could start nowhere, but not at each look',
       `${stopped} failed='lb1 lb2'`,
-      ['--cleanup --force --resource r --node lb1'],
+      ['--cleanup --force --resource r'],
     ],
     ['does not retry a VIP that is on its way to the peer', `${stopped} failed=lb1`, []],
     ['does not retry a VIP that runs on the peer', `${stopped} failed='lb1 lb2' lb2='online start 0 2'`, []],
