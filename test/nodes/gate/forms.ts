@@ -50,6 +50,8 @@ export interface Form {
   readonly unitFiles?: Readonly<Record<string, string>>;
   /** What `kp2pcm collect` finds out about the units. A round compares that with the nodes. */
   readonly units?: readonly NamedUnit[];
+  /** The `ceilingMs` of steps that need one only in this form. */
+  readonly ceilingsMs?: Readonly<Record<string, number>>;
 }
 
 export const hasQuorumDevice = ({ options, settings }: Form): boolean =>
@@ -215,6 +217,16 @@ export const forms: Readonly<Record<string, Form>> = {
       { name: 'nginx', unit: 'nginx', state: 'running', stopTimeoutMs: 5000 },
       { name: 'pool', unit: 'pool', state: 'running', stopTimeoutMs: 90_000 },
     ],
+    ceilingsMs: {
+      // When no node runs the units, Pacemaker starts them one after the other, each in at least 2 s, and the VIPs then
+      // wait for the checks. After a boot, it first elects a DC for 5 s. That took 6 to 13 s more than with Keepalived.
+      'reboot:both': 50_000,
+      'power:both': 42_000,
+      'standby:both': 40_000,
+      'broken:both': 90_000,
+      // The notify scripts of Keepalived stop haproxy against Pacemaker, and the repair moves each VIP twice: 26 s.
+      'keepalived:both': 35_000,
+    },
   },
   'two-links': {
     options: [],

@@ -152,9 +152,13 @@ async function compareTimes(
     before[index] ?? 0,
     after[index] ?? 0,
   ]);
-  if (tested.shutdownMs > 0) rows.push(['shutdown', witness.shutdownMs, tested.shutdownMs]);
-  printLine(`        ${rows.map((row) => describeTimes(...row)).join(', ')}`);
-  return rows.flatMap((row) => judgeTimes(...row, event.ceilingMs));
+  const shutdowns: typeof rows =
+    tested.shutdownMs > 0 ? [['shutdown', witness.shutdownMs, tested.shutdownMs]] : [];
+  printLine(`        ${[...rows, ...shutdowns].map((row) => describeTimes(...row)).join(', ')}`);
+  return [
+    ...rows.flatMap((row) => judgeTimes(...row, event.ceilingMs)),
+    ...shutdowns.flatMap((row) => judgeTimes(...row)),
+  ];
 }
 
 async function setNeighbourLifetime(pairs: readonly Pair[], seconds: number): Promise<void> {

@@ -100,7 +100,9 @@ async function playStep(step: string, pairs: Pairs, release?: string): Promise<s
   if (step === 'drifted-keepalived-conf') return refuseRollbackAfterDrift(tested);
   if (step === 'rollback-after-failover') return rollBackAfterFailover(pairs);
   if (step === 'rollback-with-late-keepalived') return rollBackWithLateKeepalived(pairs);
-  return playEvent(...parseEventStep(step, events), witness, tested);
+  const [event, target] = parseEventStep(step, events);
+  const ceilingMs = tested.form.ceilingsMs?.[step];
+  return playEvent({ ...event, ...(ceilingMs && { ceilingMs }) }, target, witness, tested);
 }
 
 /**
