@@ -50,7 +50,7 @@ export interface Form {
   readonly unitFiles?: Readonly<Record<string, string>>;
   /** What `kp2pcm collect` finds out about the units. A round compares that with the nodes. */
   readonly units?: readonly NamedUnit[];
-  /** The `ceilingMs` of steps that need one only in this form. */
+  /** The `ceilingMs` of steps that need one only in this form, and that of each `shutdown`. */
   readonly ceilingsMs?: Readonly<Record<string, number>>;
 }
 
@@ -226,6 +226,8 @@ export const forms: Readonly<Record<string, Form>> = {
       'broken:both': 90_000,
       // The notify scripts of Keepalived stop haproxy against Pacemaker, and the repair moves each VIP twice: 26 s.
       'keepalived:both': 35_000,
+      // Each of three units takes at least 2 s to stop, and a busy node runs one action at a time: up to 15 s.
+      shutdown: 20_000,
     },
   },
   'two-links': {

@@ -157,7 +157,7 @@ async function compareTimes(
   printLine(`        ${[...rows, ...shutdowns].map((row) => describeTimes(...row)).join(', ')}`);
   return [
     ...rows.flatMap((row) => judgeTimes(...row, event.ceilingMs)),
-    ...shutdowns.flatMap((row) => judgeTimes(...row)),
+    ...shutdowns.flatMap((row) => judgeTimes(...row, tested.form.ceilingsMs?.['shutdown'])),
   ];
 }
 
