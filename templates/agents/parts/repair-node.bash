@@ -1,3 +1,5 @@
+declare -A next_retry # For each resource, the time of its next cleanup.
+
 # A standby can have a VIP on lo, and a link-local one on another interface.
 # shellcheck disable=SC2046 # one word for each VIP
 locate_all_vips() { locate_vips $(read_resource_parameters "$vip_agents" ip) | grep -v -e %lo$ -e ^fe80:; }
@@ -56,11 +58,11 @@ resume_saving_of_cib() { # CURRENT-EPOCH
   pkill -PIPE -x pacemaker-based && crm_attribute --name last-lrm-refresh --update "$(date +%s)"
 }
 
-# Pacemaker would wait for at least a minute. Each attempt can move a disk, so they are 15 s apart.
+# Pacemaker would wait for at least a minute. Each attempt can move a disk, so a node makes one every 15 s.
 # The cleanup covers all nodes, because one that stayed banned could not take over later.
 retry_failed_start() { # RESOURCE
-  if ((SECONDS < next_retry)); then return; fi
-  next_retry=$((SECONDS + 15))
+  if ((SECONDS < ${next_retry[$1]:-0})); then return; fi
+  next_retry[$1]=$((SECONDS + 15))
   crm_resource --cleanup --force --resource "$1" >/dev/null
 }
 

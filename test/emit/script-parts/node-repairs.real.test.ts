@@ -20,6 +20,14 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
     expect(await listCalls(`unset SECONDS; ${code}`)).toEqual(calls);
   });
 
+  it('retries a VIP although another one keeps failing', async () => {
+    const command = 'for id in a b a b; do retry_failed_start "vip-$id"; done';
+    expect(await listCalls('unset SECONDS', command)).toEqual([
+      '--cleanup --force --resource vip-a',
+      '--cleanup --force --resource vip-b',
+    ]);
+  });
+
   const deletion = 'ip addr del 10.0.0.50/24 dev eth0';
   it.concurrent.each([
     ['has a deleted VIP probed', deletion, ['--refresh --force --resource r --node lb1']],
