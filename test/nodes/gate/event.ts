@@ -66,5 +66,7 @@ export const brokenService = {
   comparesRole: true,
 } as const;
 
+export const killDaemons = run('pkill -KILL --newest -x keepalived', "pkill -KILL '^(corosync|pacemaker)'");
+
 /** The repair is that of any node on which Keepalived has stopped. */
 export const takeNodeOut = run('systemctl stop keepalived', 'crm_standby --update on');

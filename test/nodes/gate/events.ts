@@ -6,6 +6,7 @@ import {
   brokenService,
   crash,
   type GateEvent,
+  killDaemons,
   run,
   type Step,
   takeNodeOut,
@@ -33,7 +34,6 @@ const changeInterface = (from: string, to: string, commands: string): Step =>
 const renameInterface = (from: string, to: string): Step =>
   changeInterface(from, to, `ip link set ${from} down; ip link set ${from} name ${to}; ip link set ${to} up`);
 
-const killDaemons = run('pkill -KILL --newest -x keepalived', "pkill -KILL '^(corosync|pacemaker)'");
 const multipleActive = 'crm_attribute --type rsc_defaults --name multiple-active';
 
 /** Runs `ip link set` for the node's port on each switch. The names of port and switch end with `$number`. */

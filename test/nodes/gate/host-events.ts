@@ -1,6 +1,15 @@
 // A host is damaged, in a way that does not keep Keepalived from failing over.
 import { pause } from '../harness/live-cluster.ts';
-import { brokenService, type GateEvent, inTurn, onPeer, run, type Step, type Target } from './event.ts';
+import {
+  brokenService,
+  type GateEvent,
+  inTurn,
+  killDaemons,
+  onPeer,
+  run,
+  type Step,
+  type Target,
+} from './event.ts';
 import { web } from './forms.ts';
 
 const onlyOn = (target: Target): NonNullable<GateEvent['only']> => ({ target, forms: ['default', 'quorum'] });
@@ -43,6 +52,13 @@ export const hostEvents: Readonly<Record<string, GateEvent>> = {
   },
   'read-only-standby': {
     cause: inTurn(onPeer(makeReadOnly), powerOff),
+    repair: inTurn(powerOn, onPeer(makeWritable)),
+    disablesNode: true,
+    only: onlyOn('active'),
+  },
+  // The daemons must start again without a disk, and then take over.
+  'crash-on-read-only-standby': {
+    cause: inTurn(onPeer(makeReadOnly), onPeer(killDaemons), wait(20), powerOff),
     repair: inTurn(powerOn, onPeer(makeWritable)),
     disablesNode: true,
     only: onlyOn('active'),
