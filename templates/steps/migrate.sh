@@ -64,7 +64,7 @@ run_cluster_step() {
     add_missing_nodes # pcs host auth and pcs cluster node add
   fi
   wait_for_cluster # Runs pcs cluster start if our own cluster is stopped, as after a rollback.
-  # Writes knet_mtu and the timers above into our own cluster, with pcs cluster config update and pcs cluster reload.
+  # Our own cluster gets knet_mtu, to_logfile: no and the timers above: pcs cluster config update, pcs cluster reload.
   update_corosync_settings
 #if quorum-device
   # Adds the address of the device to /etc/hosts, if only DNS knows its name.

@@ -101,10 +101,12 @@ describe.skipIf(!requireTool('pcs'))('with the real pcs,', () => {
           .replace(/ *cluster_uuid.*\n/, '')
           .split('}')
           .map((section) => section.split(/\s*\n\s*/).sort());
-      // pcs has no option for the MTU.
+      // pcs has no option for the MTU or the log file.
       writeFileSync(
         expectedFile,
-        readFileSync(expectedFile, 'utf8').replace('totem {\n', '$&knet_mtu: 1200\n'),
+        readFileSync(expectedFile, 'utf8')
+          .replace('totem {\n', '$&knet_mtu: 1200\n')
+          .replace('to_logfile: yes', 'to_logfile: no'),
       );
       expect(readSortedConfigSections(file)).toEqual(readSortedConfigSections(expectedFile));
     },
