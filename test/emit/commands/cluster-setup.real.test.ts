@@ -106,7 +106,7 @@ describe.skipIf(!requireTool('pcs'))('with the real pcs,', () => {
         expectedFile,
         readFileSync(expectedFile, 'utf8')
           .replace('totem {\n', '$&knet_mtu: 1200\n')
-          .replace('to_logfile: yes', 'to_logfile: no'),
+          .replace(/to_logfile: yes\n *logfile: .*/, 'to_logfile: no'),
       );
       expect(readSortedConfigSections(file)).toEqual(readSortedConfigSections(expectedFile));
     },
