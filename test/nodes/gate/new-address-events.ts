@@ -36,6 +36,9 @@ export const newAddressEvents: Readonly<Record<string, GateEvent>> = {
       await newAddress.repair(pair, node);
       await pair.cluster.setLinkState(getPeer(node), 'up');
     },
+    // The second node waits for about 20 s without an answer, so that the first can take the VIP if both stand by. A
+    // shorter wait could mistake a restart of the VIP for a failure, and cause a lasting split brain. It took up to 23 s.
+    ceilingMs: 30_000,
     only: { target: 'other', forms: ['default'] },
   },
 };
