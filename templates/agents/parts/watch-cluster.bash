@@ -67,7 +67,8 @@ should_defend_vips() {
 }
 
 # After a split brain, Pacemaker may stop one copy of a VIP without restarting the other. Clients would then keep
-# sending to the node that has stopped it. So each new stop on another node causes an announcement.
+# sending to the node that has stopped it. So each new stop on another node causes an announcement. So does a peer that
+# has restarted Pacemaker and has not yet probed the VIP, because a Keepalived may have held it there.
 watch_cluster() {
   local kind id stops vips epoch is_whole own stopped first_own=() interval=5
   local -A announced
@@ -84,11 +85,12 @@ watch_cluster() {
         banned) retry_failed_start "$id" </dev/null ;;
         own)
           own+=($vips)
-          if [[ $stops != none && $stops != "${announced[$id]}" ]]; then stopped+=($vips) announced[$id]=$stops; fi
+          if [[ $stops == none && $is_whole == no ]]; then continue; fi
+          if [[ $stops != "${announced[$id]}" ]]; then stopped+=($vips) announced[$id]=$stops; fi
           ;;
       esac
     done < <(describe_cluster)
-    if announce_vips "${stopped[@]}"; then echo "Announced again after a stop on another node: ${stopped[*]}"; fi
+    if announce_vips "${stopped[@]}"; then echo "Announced again for a change on another node: ${stopped[*]}"; fi
     give_up_orphaned_vips "$epoch"
     if [[ -z $epoch ]]; then continue; fi
     resume_saving_of_cib "$epoch"
