@@ -12,6 +12,7 @@ import {
   judgeRoute,
   judgeServer,
   judgeTimes,
+  type PairState,
   patienceMs,
 } from './judge.ts';
 import type { Pair } from './pair.ts';
@@ -40,14 +41,25 @@ export async function waitUntilFaultless(
   }
 }
 
-/** The route of the witness is not judged, because a killed Keepalived leaves it on the node that was MASTER. */
-export function waitForRecovery(pair: Pair, role?: 'witness'): Promise<string[]> {
-  const preempts = !pair.form.listInstanceLines('lb1').flat().includes('nopreempt');
-  return waitUntilFaultless(3 * patienceMs, async () => {
+const judgeRecoveryOfPair = ({ form }: Pair, state: PairState): string[] =>
+  judgeRecovery(state, !form.listInstanceLines('lb1').flat().includes('nopreempt'));
+
+export const waitForRecovery = (pair: Pair): Promise<string[]> =>
+  waitUntilFaultless(3 * patienceMs, async () => {
     const state = await pair.readState();
-    return [...judgeRecovery(state, preempts), ...(role === 'witness' ? [] : judgeRoute(state))];
+    return [...judgeRecoveryOfPair(pair, state), ...judgeRoute(state)];
   });
-}
+
+/** The route of the witness is not judged, because a killed Keepalived leaves it on the node that was MASTER. */
+const waitForWitness = (witness: Pair, event: GateEvent): Promise<string[]> =>
+  waitUntilFaultless(3 * patienceMs, async () => {
+    const faults = judgeRecoveryOfPair(witness, await witness.readState());
+    // After a partition, the MASTER announces nothing if its peer yields before it has sent an advert. The client
+    // would then keep the wrong node for 20 minutes.
+    if (faults.length > 0 && event.hasLongNeighbourCache)
+      await witness.cluster.run('client', 'ip neigh flush dev eth0');
+    return faults;
+  });
 
 /** True if resources have failed, and none of these failures should have expired by now. */
 async function hasOnlyRecentFailures({ cluster }: Pair, node: string): Promise<boolean> {
@@ -190,10 +202,7 @@ export async function playEvent(
 
   await applyStep(event.repair);
   await letNodesIn(...sides);
-  const [ofWitness, after] = await Promise.all([
-    waitForRecovery(witness, 'witness'),
-    waitForRecovery(tested),
-  ]);
+  const [ofWitness, after] = await Promise.all([waitForWitness(witness, event), waitForRecovery(tested)]);
   if (ofWitness.length > 0) throw new Error(`Keepalived does not recover: ${ofWitness.join('; ')}`);
   const [node = ''] = sides[1].hit;
   if (after.length === 0) after.push(...(await waitForCheckScript(tested, node)));
