@@ -6,8 +6,8 @@ locate_all_vips() { locate_vips $(read_resource_parameters "$vip_agents" ip) | g
 
 is_no_vip_served() { [[ -z $(locate_all_vips) ]] && inspect_interfaces && ! peer_holds_a_vip; }
 
-# Each command of Pacemaker needs room in /dev/shm. While it is full, no check can report. The limit of 128 MB keeps a
-# runaway writer from getting more of the memory.
+# Each command of Pacemaker needs room in /dev/shm. While it is full, no check can report. The limits on the
+# enlargements keep a runaway writer from getting all the memory.
 make_room_in_shared_memory() {
   local blocks free block_size
   read -r blocks free block_size < <(stat --file-system --format '%b %a %S' /dev/shm)
@@ -59,11 +59,12 @@ resume_saving_of_cib() { # CURRENT-EPOCH
 }
 
 # Pacemaker would wait for at least a minute. Each attempt can move a disk, so a node makes one every 15 s.
-# The cleanup covers all nodes, because one that stayed banned could not take over later.
+# The cleanup covers all nodes, because one that stayed banned could not take over later. A silent peer would hold
+# up the command, and with it the defence of the other VIPs, for a minute.
 retry_failed_start() { # RESOURCE
   if ((SECONDS < ${next_retry[$1]:-0})); then return; fi
   next_retry[$1]=$((SECONDS + 15))
-  crm_resource --cleanup --force --resource "$1" >/dev/null
+  timeout 5 crm_resource --cleanup --force --resource "$1" >/dev/null
 }
 
 # Without fencing, nothing stops the VIPs of a node whose Pacemaker has failed for good, and its peer starts them too.

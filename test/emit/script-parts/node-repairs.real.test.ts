@@ -28,6 +28,12 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
     ]);
   });
 
+  it('does not wait for a peer that no longer answers a cleanup', async () => {
+    const silentPeer = `unset -f timeout crm_resource; PATH=/run:$PATH
+      printf '#!/bin/sh\\nsleep 10; echo waited >&2' >/run/crm_resource; chmod +x /run/crm_resource`;
+    expect(await listCalls(silentPeer, '{ retry_failed_start r; echo returned >&2; }')).toEqual(['returned']);
+  });
+
   const deletion = 'ip addr del 10.0.0.50/24 dev eth0';
   it.concurrent.each([
     ['has a deleted VIP probed', deletion, ['--refresh --force --resource r --node lb1']],

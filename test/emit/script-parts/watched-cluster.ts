@@ -18,6 +18,7 @@ printf '%s\\n' 'ring0_addr: 10.0.0.5' 'ring0_addr: 10.0.0.6' >/run/corosync.conf
 policy=ignore maintenance=false ip_parameter='10.0.0.50/24%eth0:web 2001:db8::50'
 agent=vip lb1='online start 0 1' lb2='online stop 0 2' lb3='offline start 0 3'
 print_node() { # NAME STATE OPERATION STATUS KEY [CALL-OF-MIGRATION]
+  if [[ $2 == unseen ]]; then return; fi
   if [[ $2 == unprobed ]]; then printf '<node_state uname="%s" crmd="online"/>' "$1"; return; fi
   printf '<node_state uname="%s" crmd="%s"><lrm><lrm_resources><lrm_resource id="r" type="'$agent'">
     <lrm_rsc_op id="r_last_0" operation="%s" rc-code="%s" transition-key="%s" call-id="9"/>
@@ -45,7 +46,7 @@ END
 crm_node() { echo lb1; }
 systemctl() { :; }; pkill() { :; }
 crm_resource() { echo "$*" >&2; }
-timeout() { printf 'addr = 10.0.0.5\\n'; }
+timeout() { if [[ $2 == crm_resource ]]; then "\${@:2}"; else printf 'addr = 10.0.0.5\\n'; fi; }
 sleep() {
   if ((looks)); then command sleep 0.2; ip -n client neigh | grep -c '^[12].*50 .* 02:00:00:00:00:01'; fi
   ((++looks <= 3)) || exit 0
