@@ -2,7 +2,8 @@
 #   epoch NUMBER                       The version of the configuration.
 #   offline NODE                       This node is not in the cluster.
 #   own ID AGENT GROUP STOPS VIP...    This resource runs only here. STOPS identifies the operations that have left it
-#                                      stopped on the other online nodes.
+#                                      stopped on the other online nodes. Without any, it is "unprobed" if a peer has
+#                                      joined and no node is offline, and otherwise "none".
 #   banned ID                          This VIP has failed to start on all online nodes, and no VIP of its group runs.
 describe_cluster() {
   # shellcheck disable=SC2016 # awk expands it
@@ -14,7 +15,7 @@ describe_cluster() {
     id && /<primitive / { ids[++count] = id; agent[id] = value("type"); group_of[id] = group ? group : id }
     /<\/primitive>/ { id = "" }
     /<node_state / { node = value("crmd") ~ /^(offline|0)$/ ? "" : value("uname") }
-    /<node_state / { if (node) online++; else print "offline", value("uname") }
+    /<node_state / { if (node) online++; else { offline++; print "offline", value("uname") } }
     id && / name="ip"/ { vips[id] = vips[id] " " value("value") }
     node && / name="last-failure-/ { failures[value("name")]++ }
     id && node && /<lrm_rsc_op .*_(last|migrate_to|migrate_from)_0"/ {
@@ -28,10 +29,11 @@ describe_cluster() {
       for (copy in stop)
         if (stop[copy]) stops[id_of[copy]] = stops[id_of[copy]] stop[copy] ","
         else running[id_of[copy]] = running[id_of[copy]] (is_moving[copy] ? "?" : copy)
+      no_stops = online > 1 && !offline ? "unprobed" : "none" # A node that starts alone has no state for its peers.
       for (at = 1; at <= count; at++) {
         id = ids[at]
         if (running[id] == id "@" ENVIRON["self"])
-          print "own", id, agent[id], group_of[id], (stops[id] ? stops[id] : "none") vips[id]
+          print "own", id, agent[id], group_of[id], (stops[id] ? stops[id] : no_stops) vips[id]
         if (running[id]) serves[group_of[id]] = 1
         if (online && failures["last-failure-" id "#start_0"] == online && !serves[group_of[id]]) print "banned", id
       }
@@ -85,8 +87,7 @@ watch_cluster() {
         banned) retry_failed_start "$id" </dev/null ;;
         own)
           own+=($vips)
-          if [[ $stops == none && $is_whole == no ]]; then continue; fi
-          if [[ $stops != "${announced[$id]}" ]]; then stopped+=($vips) announced[$id]=$stops; fi
+          if [[ $stops != none && $stops != "${announced[$id]}" ]]; then stopped+=($vips) announced[$id]=$stops; fi
           ;;
       esac
     done < <(describe_cluster)

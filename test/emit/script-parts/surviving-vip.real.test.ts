@@ -23,6 +23,7 @@ describe.runIf(canWatchCluster)('the node that keeps a VIP', () => {
     ['is silent while its own operation is pending', 'lb1="online start 0 1 -1"', [0, 0, 0]],
     ['is silent while a third node has it', 'lb3="online start 0 3"', [0, 0, 0]],
     ['is silent in a partition', 'lb2="offline stop 0 2"', [0, 0, 0]],
+    ['is silent after a start in a partition', 'lb1="online monitor 0 1" lb2=unseen lb3=unseen', [0, 0, 0]],
     ['is silent in a partition of Pacemaker 3', 'lb2="0 stop 0 2"', [0, 0, 0]],
     ['is silent if Pacemaker does not run it there', 'lb1="online stop 0 1"', [0, 0, 0]],
     ['is silent if the address is gone', 'ip addr flush eth0 scope global', [0, 0, 0]],
