@@ -2,8 +2,9 @@
 #   epoch NUMBER                       The version of the configuration.
 #   offline NODE                       This node is not in the cluster.
 #   own ID AGENT GROUP STOPS VIP...    This resource runs only here. STOPS identifies the operations that have left it
-#                                      stopped on the other online nodes. Without any, it is "unprobed" if a peer has
-#                                      joined and no node is offline, and otherwise "none".
+#                                      stopped on the other online nodes, and whether these are still joining.
+#                                      Without any, it is "unprobed" if a peer has joined and no node is offline, and
+#                                      otherwise "none".
 #   banned ID                          This VIP has failed to start on all online nodes, and no VIP of its group runs.
 describe_cluster() {
   # shellcheck disable=SC2016 # awk expands it
@@ -14,7 +15,7 @@ describe_cluster() {
     /<(primitive|lrm_resource) / { id = value("type") ~ ENVIRON["agents"] ? value("id") : "" }
     id && /<primitive / { ids[++count] = id; agent[id] = value("type"); group_of[id] = group ? group : id }
     /<\/primitive>/ { id = "" }
-    /<node_state / { node = value("crmd") ~ /^(offline|0)$/ ? "" : value("uname") }
+    /<node_state / { node = value("crmd") ~ /^(offline|0)$/ ? "" : value("uname"); join = value("join") }
     /<node_state / { if (node) online++; else { offline++; print "offline", value("uname") } }
     id && / name="ip"/ { vips[id] = vips[id] " " value("value") }
     node && / name="last-failure-/ { failures[value("name")]++ }
@@ -23,7 +24,7 @@ describe_cluster() {
       call = value("call-id") == -1 ? 2 ^ 31 : value("call-id") + 0 # A pending operation is the latest.
       if (call < latest[copy]) next
       latest[copy] = call; id_of[copy] = id; is_moving[copy] = call == 2 ^ 31 || value("operation") == "migrate_to"
-      stop[copy] = value("rc-code") == (value("operation") == "stop" ? 0 : 7) ? value("transition-key") : ""
+      stop[copy] = value("rc-code") == (value("operation") == "stop" ? 0 : 7) ? value("transition-key") join : ""
     }
     END {
       for (copy in stop)
@@ -105,15 +106,17 @@ watch_cluster() {
 }
 
 # A restart of the network deletes the VIPs, and IPaddr2 would notice that only at its next monitor.
-# Pacemaker also restarts the later members of a group.
+# Pacemaker also restarts the later members of a group. The DC schedules nothing while requests keep arriving, so all
+# are sent at once. Each one reads the whole CIB, so the groups after the tenth are left to their monitors.
 restore_deleted_vips() {
-  local kind id agent group vip restored=''
+  local kind id agent group vip restored='' requests=0
   if has_property maintenance-mode true; then return; fi
   find_own_name
-  while read -r kind id agent group _ vip; do
+  while ((requests < 10)) && read -r kind id agent group _ vip; do
     [[ "$kind $agent" == 'own IPaddr2' && $group != "$restored" && -z $(ip -o addr show to "$vip") ]] || continue
-    restored=$group
+    restored=$group requests=$((requests + 1))
     echo "$vip has been deleted. Pacemaker probes $id again."
-    crm_resource --refresh --force --resource "$id" --node "$self" </dev/null >/dev/null
+    crm_resource --refresh --force --resource "$id" --node "$self" </dev/null >/dev/null &
   done < <(describe_cluster)
+  wait
 }

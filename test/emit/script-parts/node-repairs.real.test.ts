@@ -46,6 +46,15 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
     expect(await listCalls(setup, 'restore_deleted_vips')).toEqual(calls);
   });
 
+  it('has the deleted VIPs of up to ten groups probed at once', async () => {
+    const code = `write_cib; describe_cluster() { for n in {10..21}; do echo own r$n IPaddr2 g$n none 10.0.1.$n; done; }
+      crm_resource() { echo request >&2; command sleep 2; echo answer >&2; }`;
+    expect(await listCalls(code, 'restore_deleted_vips')).toEqual([
+      ...Array(10).fill('request'),
+      ...Array(10).fill('answer'),
+    ]);
+  });
+
   const fill = 'cat /dev/zero >>/dev/shm/full 2>&-';
   const fillOften = `write_cib; for _ in {1..8}; do ${fill}; make_room_in_shared_memory; done; ${fill}`;
   const standby = 'ip addr del 10.0.0.50/24 dev eth0; ip addr del 2001:db8::50/64 dev eth0';

@@ -20,7 +20,7 @@ agent=vip lb1='online start 0 1' lb2='online stop 0 2' lb3='offline start 0 3'
 print_node() { # NAME STATE OPERATION STATUS KEY [CALL-OF-MIGRATION]
   if [[ $2 == unseen ]]; then return; fi
   if [[ $2 == unprobed ]]; then printf '<node_state uname="%s" crmd="online"/>' "$1"; return; fi
-  printf '<node_state uname="%s" crmd="%s"><lrm><lrm_resources><lrm_resource id="r" type="'$agent'">
+  printf '<node_state join="'"\${join[\${1#lb}]:-member}"'" uname="%s" crmd="%s"><lrm><lrm_resources><lrm_resource id="r" type="'$agent'">
     <lrm_rsc_op id="r_last_0" operation="%s" rc-code="%s" transition-key="%s" call-id="9"/>
     <lrm_rsc_op id="r_migrate_from_0" operation="migrate_from" rc-code="0" transition-key="0" call-id="%d"/>
     <lrm_rsc_op id="r_monitor_10000" operation="monitor" rc-code="0" transition-key="0" call-id="20"/>
