@@ -273,6 +273,9 @@ export const forms: Readonly<Record<string, Form>> = {
       // systemd would turn this on for all interfaces, which would hide the keyword.
       'systemd-sysctl.service.d/off.conf': `[Service]\nExecStartPost=/bin/sh -c '${turnOffPromotion}'\n`,
     },
+    // Keepalived deletes the VIPs at its start and at its stop, and they return after the restart of Pacemaker. Each
+    // time, seven groups start one after the other, and the probes can hold up the DC for 1 s each: 5 to 13 s in all.
+    ceilingsMs: { 'keepalived:active': 18_000 },
   },
   lvs: {
     options: [],
