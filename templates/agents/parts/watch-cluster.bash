@@ -2,9 +2,9 @@
 #   epoch NUMBER                       The version of the configuration.
 #   offline NODE                       This node is not in the cluster.
 #   own ID AGENT GROUP STOPS VIP...    This resource runs only here. STOPS identifies the operations that have left it
-#                                      stopped on the other online nodes, and whether these are still joining.
-#                                      Without any, it is "unprobed" if a peer has joined and no node is offline, and
-#                                      otherwise "none".
+#                                      stopped on the other online nodes, and whether these are joining or
+#                                      leaving. Without any, it is "unprobed" if a peer has joined and no node is
+#                                      offline, and otherwise "none".
 #   banned ID                          This VIP has failed to start on all online nodes, and no VIP of its group runs.
 describe_cluster() {
   # shellcheck disable=SC2016 # awk expands it
@@ -15,8 +15,9 @@ describe_cluster() {
     /<(primitive|lrm_resource) / { id = value("type") ~ ENVIRON["agents"] ? value("id") : "" }
     id && /<primitive / { ids[++count] = id; agent[id] = value("type"); group_of[id] = group ? group : id }
     /<\/primitive>/ { id = "" }
-    /<node_state / { node = value("crmd") ~ /^(offline|0)$/ ? "" : value("uname"); join = value("join") }
+    /<node_state / { node = value("crmd") ~ /^(offline|0)$/ ? "" : value("uname") }
     /<node_state / { if (node) online++; else { offline++; print "offline", value("uname") } }
+    node && node != ENVIRON["self"] && /<node_state | name="shutdown"/ { phases = phases value("(join|value)") }
     id && / name="ip"/ { vips[id] = vips[id] " " value("value") }
     node && / name="last-failure-/ { failures[value("name")]++ }
     id && node && /<lrm_rsc_op .*_(last|migrate_to|migrate_from)_0"/ {
@@ -24,7 +25,7 @@ describe_cluster() {
       call = value("call-id") == -1 ? 2 ^ 31 : value("call-id") + 0 # A pending operation is the latest.
       if (call < latest[copy]) next
       latest[copy] = call; id_of[copy] = id; is_moving[copy] = call == 2 ^ 31 || value("operation") == "migrate_to"
-      stop[copy] = value("rc-code") == (value("operation") == "stop" ? 0 : 7) ? value("transition-key") join : ""
+      stop[copy] = value("rc-code") == (value("operation") == "stop" ? 0 : 7) ? value("transition-key") : ""
     }
     END {
       for (copy in stop)
@@ -34,7 +35,7 @@ describe_cluster() {
       for (at = 1; at <= count; at++) {
         id = ids[at]
         if (running[id] == id "@" ENVIRON["self"])
-          print "own", id, agent[id], group_of[id], (stops[id] ? stops[id] : no_stops) vips[id]
+          print "own", id, agent[id], group_of[id], (stops[id] ? stops[id] phases : no_stops) vips[id]
         if (running[id]) serves[group_of[id]] = 1
         if (online && failures["last-failure-" id "#start_0"] == online && !serves[group_of[id]]) print "banned", id
       }
@@ -71,7 +72,7 @@ should_defend_vips() {
 
 # After a split brain, Pacemaker may stop one copy of a VIP without restarting the other. Clients would then keep
 # sending to the node that has stopped it. So each new stop on another node causes an announcement. So does a peer that
-# has restarted Pacemaker and has not yet probed the VIP, because a Keepalived may have held it there.
+# stops or restarts Pacemaker and has not yet probed the VIP, because a Keepalived may have held it there.
 watch_cluster() {
   local kind id stops vips epoch is_whole own stopped first_own=() interval=5
   local -A announced

@@ -13,6 +13,8 @@ describe.runIf(canWatchCluster)('the node that keeps a VIP', () => {
       [2, 2, 2],
     ],
     ['announces it while a restarted peer still has its old history', 'at[2]=join[2]=down', [2, 2, 0]],
+    ['announces it as soon as the peer begins to shut down', 'at[2]=leaving=lb2', [2, 2, 0]],
+    ['does not announce it for its own shutdown', 'at[2]=leaving=lb1', [2, 0, 0]],
     ['announces it if only a probe has found it', 'lb1="online monitor 0 1"', [2, 0, 0]],
     ['waits for a pending stop', `lb2="online stop 193 2" at[2]='lb2="online stop 0 2"'`, [0, 2, 0]],
     ['announces it after a live migration', 'lb1="online monitor 7 1 10"', [2, 0, 0]],

@@ -26,7 +26,8 @@ print_node() { # NAME STATE OPERATION STATUS KEY [CALL-OF-MIGRATION]
     <lrm_rsc_op id="r_monitor_10000" operation="monitor" rc-code="0" transition-key="0" call-id="20"/>
     </lrm_resource></lrm_resources></lrm>' "$@"
   printf '<transient_attributes id="t"><instance_attributes id="u"><nvpair id="v" name="%s" value="1"/>
-    </instance_attributes></transient_attributes></node_state>' "$([[ $failed == *$1* ]] && echo last-failure-r#start_0)"
+    </instance_attributes></transient_attributes></node_state>' "$([[ $failed == *$1* ]] && echo last-failure-r#start_0
+    [[ $leaving == "$1" ]] && echo shutdown)"
 }
 export CIB_file=/run/cib.xml
 write_cib() {
