@@ -65,8 +65,8 @@ import { considerEarlierPlan } from './script-services/choice/held-back-checks.t
 import { listChecksOfServices } from './script-services/outcomes/service-checks.ts';
 import { checkCorosyncLinkAddresses, validateServiceDefinitions } from './services/companion-checks.ts';
 import { validateNamesInCompanion } from './services/companion-names.ts';
-import { shortenWaitForPendingMonitors } from './services/pending-monitors.ts';
 import { serviceOrder } from './services/service-order.ts';
+import { addPropertiesForUnits } from './services/unit-properties.ts';
 import { collectChecksForTrackedObjects } from './tracking/check-kinds.ts';
 import { listRoleChecks } from './tracking/role-checks.ts';
 
@@ -126,7 +126,7 @@ export function buildPlan(
     ),
     companion,
   );
-  const { value, diagnostics } = movePrimariesAfterFailures(shortenWaitForPendingMonitors(placed), cluster);
+  const { value, diagnostics } = movePrimariesAfterFailures(addPropertiesForUnits(placed), cluster);
   return {
     value,
     diagnostics: [

@@ -60,14 +60,14 @@ it.each([
   expect(readStopTimeout(translate(input).plan, 'nginx')).toBe(timeout);
 });
 
-it('--manage-services adds two pcs commands, and changes only failure-timeout and cluster-delay in the others', () => {
+it('--manage-services adds two pcs commands, and changes only failure-timeout and two properties in the others', () => {
   const weighted = renderVrrpPair({
     before: 'vrrp_script chk {\nscript "pidof nginx"\nrise 5\nweight -60\n}\n',
     lines: 'track_script {\nchk\n}',
   });
   const [kept = [], managed = []] = [false, true].map((manageServices) =>
     buildOrderedPcsCommands(planNodes(weighted, { manageServices, quorumDevice: 'q' }).plan).map(
-      ({ words }) => words.join(' ').replace(/failure-timeout=\S+| cluster-delay=5s/, ''),
+      ({ words }) => words.join(' ').replace(/failure-timeout=\S+| cluster-delay=5s load-threshold=400%/, ''),
     ),
   );
   expect(managed).toEqual(expect.arrayContaining(kept));

@@ -37,11 +37,17 @@ it.each([
 });
 
 it.each([
-  ['systemd:nginx', 'none', '5s'],
-  ['ocf:heartbeat:nginx', 'none', undefined],
-  ['systemd:nginx', '{ devices: { hv: { kind: xvm, nodes: [n1, n2] } } }', undefined],
-])('a plan with %s and the fencing %s sets cluster-delay to %s', (agent, fencing, delay) => {
-  const yaml = `fencing: ${fencing}\nservices: { web: { agent: "${agent}", clone: true } }`;
-  const { plan } = translateScriptPair({ lines: [], files: {}, yaml });
-  expect(plan.properties.find(({ name }) => name === 'cluster-delay')?.value).toBe(delay);
-});
+  ['systemd:nginx', 'none', ['5s', '400%']],
+  ['ocf:heartbeat:nginx', 'none', []],
+  ['systemd:nginx', '{ devices: { hv: { kind: xvm, nodes: [n1, n2] } } }', []],
+])(
+  'a plan with %s and the fencing %s sets cluster-delay and load-threshold to %j',
+  (agent, fencing, values) => {
+    const yaml = `fencing: ${fencing}\nservices: { web: { agent: "${agent}", clone: true } }`;
+    const { plan } = translateScriptPair({ lines: [], files: {}, yaml });
+    const properties = plan.properties.filter(({ name }) =>
+      ['cluster-delay', 'load-threshold'].includes(name),
+    );
+    expect(properties.map(({ value }) => value)).toEqual(values);
+  },
+);

@@ -179,7 +179,7 @@ export function buildSectionAboutChangesOnNodes(plan: Plan) {
   const { cluster, nodes, properties, scripts = [] } = plan;
   const formatSetting = ([name, value]: readonly string[]) => `\`${name}=${value}\``;
   const timers = properties.filter(({ name }) =>
-    ['transition-delay', 'dc-deadtime', 'cluster-delay'].includes(name),
+    ['transition-delay', 'dc-deadtime', 'cluster-delay', 'load-threshold'].includes(name),
   );
   const ownAgents = listUsedKp2pcmAgents(plan);
   return {
