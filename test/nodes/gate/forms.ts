@@ -218,15 +218,21 @@ export const forms: Readonly<Record<string, Form>> = {
       { name: 'pool', unit: 'pool', state: 'running', stopTimeoutMs: 90_000 },
     ],
     ceilingsMs: {
-      // When no node runs the units, Pacemaker starts them one after the other, each in at least 2 s, and the VIPs then
-      // wait for the checks. After a boot, it first elects a DC for 5 s. That took 6 to 13 s more than with Keepalived.
+      // When no node runs the units, Pacemaker must start them, each in at least 2 s, and the VIPs then wait for the
+      // checks. After a boot, it first elects a DC for 5 s. That takes 6 to 13 s more than with Keepalived.
       'reboot:both': 50_000,
       'power:both': 42_000,
       'standby:both': 40_000,
       'broken:both': 90_000,
+      'address:both': 34_000,
+      // The check takes both nodes out. Keepalived is down for about 30 s too, until the gate lets them in again.
+      'service-upgrade:both': 48_000,
+      'restarts:both': 52_000,
+      // Keepalived deletes the VIPs twice, and they move back after the repair. haproxy restarts each time: 11 s.
+      'keepalived:active': 18_000,
       // The notify scripts of Keepalived stop haproxy against Pacemaker, and the repair moves each VIP twice: 26 s.
       'keepalived:both': 35_000,
-      // Each of three units takes at least 2 s to stop, and a busy node runs one action at a time: up to 15 s.
+      // Each of three units takes at least 2 s to stop, and they wait for the move of the VIPs: up to 15 s.
       shutdown: 20_000,
     },
   },
