@@ -5,6 +5,8 @@ queued=()
 # Protects cluster properties, such as no-quorum-policy, from being changed by migrate.sh. The value `all` protects
 # every property, `yes` protects those that the administrator has set, and `no` protects none.
 keeps_properties=no
+# With fencing, these settings could get a slow node fenced.
+settings_without_fencing=(dc-deadtime=3s cluster-delay=5s load-threshold=400%)
 # Lists the cluster's nodes that are not in the plan, each followed by a space.
 other_nodes=
 
@@ -96,13 +98,14 @@ rename_property() { # NAME[=VALUE]
 
 # Queues a `pcs property set` command for those of the given cluster properties that migrate.sh is allowed to change.
 set_cluster_properties() { # NAME=VALUE...
-  local wanted names name value version kept force=() set=()
+  local wanted names name value version kept keeps_fencing=no force=() set=()
   if [[ $1 == --force ]]; then force=("$1") && shift; fi
   if [[ $keeps_properties == all ]]; then return 0; fi
   version=$(crm_resource --version 2>/dev/null | awk 'NR == 1 { print $2 }') || true
   for wanted in "$@"; do
     # The timeouts of the plan do not fit an sbd that the administrator has set up, and could shut Pacemaker down.
     if [[ $wanted == stonith-*timeout=* ]] && is_sbd_left_to_administrator; then continue; fi
+    if [[ $keeps_fencing == yes ]] && suits_only_unfenced_cluster "$wanted"; then continue; fi
     names=${wanted%%=*}
     if [[ $names == stonith-enabled ]]; then names+=' stonith-watchdog-timeout'; fi
     if [[ $names == stonith-* ]]; then names+=" ${names//stonith-/fencing-}" wanted=$(rename_property "$wanted"); fi
@@ -122,13 +125,17 @@ set_cluster_properties() { # NAME=VALUE...
       set+=("$wanted")
     elif [[ $kept != "$wanted" ]]; then
       warn "The cluster keeps its setting $kept. The plan would set $wanted."
+      if [[ $wanted == *-enabled=false ]]; then keeps_fencing=yes; fi
     fi
   done
   if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi
 }
 
+suits_only_unfenced_cluster() { [[ " ${settings_without_fencing[*]} " == *" $1 "* ]]; } # NAME=VALUE
+
 would_update_weaken_joined_cluster() { # NAME=VALUE
-  [[ $changing == yes && $1 == @(*-enabled=false|no-quorum-policy=ignore) ]] && ! is_cluster_created_by_migration
+  [[ $1 == @(*-enabled=false|no-quorum-policy=ignore) ]] || suits_only_unfenced_cluster "$1" || return
+  [[ $changing == yes ]] && ! is_cluster_created_by_migration
 }
 
 # An update builds its plan on the configuration from before the migration, because the cluster has the earlier plan.
@@ -137,13 +144,16 @@ read_property_of_administrator() { # NAME
   CIB_file=$NEW_CIB crm_attribute --type crm_config --name "$1" --query --quiet 2>/dev/null || true
 }
 
-# A rollback leaves the cluster properties in place. Some plans with fencing do not set transition-delay,
-# so the next plan may not overwrite it.
-remove_transition_delay_of_earlier_plan() {
-  if [[ $keeps_properties == all || -n ${plan["property transition-delay"]:-} ]]; then return 0; fi
-  if is_cluster_created_by_migration && grep -q 'name="transition-delay" value="[124]00ms"' "$NEW_CIB"; then
-    queue_cib_command pcs -f "$NEW_CIB" property unset transition-delay
-  fi
+# A rollback leaves the cluster properties in place. A later plan, such as one with fencing, may not overwrite them all.
+remove_properties_of_earlier_plan() {
+  local setting name
+  if [[ $keeps_properties == all ]] || ! is_cluster_created_by_migration; then return 0; fi
+  for setting in "${settings_without_fencing[@]}" 'transition-delay=[124]00ms'; do
+    name=${setting%=*}
+    if [[ -z ${plan["property $name"]:-} ]] && grep -q "name=\"$name\" value=\"${setting#*=}\"" "$NEW_CIB"; then
+      queue_cib_command pcs -f "$NEW_CIB" property unset "$name"
+    fi
+  done
 }
 
 # Runs a command that edits a temporary copy of the CIB. A dry run of a first migration only prints the command. A dry
@@ -237,7 +247,7 @@ build_configuration() {
   local node id
   queued=()
   for_each_pcs_or_cibadmin_command plan queue_plan_command
-  remove_transition_delay_of_earlier_plan
+  remove_properties_of_earlier_plan
   # Ban the new resources from the cluster nodes on which Keepalived did not run.
   for node in $other_nodes; do
     for id in "${planned_ids[@]}"; do

@@ -31,27 +31,55 @@ it.each([
   expect(output).toBe(`keeps: ${kept}\n`);
 });
 
-it.skipIf(!requireTool('crm_attribute')).each([
-  [
-    'keeps the fencing and the quorum policy of a cluster that migrate.sh has joined',
-    false,
-    'dc-deadtime=3s',
-  ],
-  [
-    'sets them in a cluster that migrate.sh has created',
-    true,
-    'stonith-enabled=false dc-deadtime=3s no-quorum-policy=ignore',
-  ],
-])('an update of the plan %s', (_, isOwnCluster, expected) => {
+function listQueuedProperties(isOwnCluster, settings, code) {
   world = new StubWorld(planNodes(renderVrrpPair()).plan);
   world.useRealPrograms('cibadmin', 'crm_attribute');
   const { output } = world.callScriptFunctions(
     'migrate.sh',
     `changing=yes keeps_properties= NEW_CIB=$STUB_WORLD/before.xml; is_cluster_created_by_migration() { ${isOwnCluster}; }
-    command cibadmin --empty >"$NEW_CIB"
-    CIB_file=$NEW_CIB crm_attribute --type crm_config --name stonith-enabled --update true
-    CIB_file=$NEW_CIB crm_attribute --type crm_config --name no-quorum-policy --update freeze
-    set_cluster_properties stonith-enabled=false dc-deadtime=3s no-quorum-policy=ignore; echo "queued: \${queued[*]:6}"`,
+    command cibadmin --empty >"$NEW_CIB"; queue_cib_command() { echo "queued: \${*:5}"; }
+    for setting in ${settings}; do CIB_file=$NEW_CIB crm_attribute -t crm_config -n "\${setting%=*}" -v "\${setting#*=}"; done
+    ${code}`,
   );
-  expect(output).toContain(`queued: ${expected}\n`);
+  return output.match(/(?<=^queued: ).*/gm) ?? [];
+}
+
+it.skipIf(!requireTool('crm_attribute')).each([
+  [
+    'keeps the fencing and the quorum policy of a cluster that migrate.sh has joined',
+    false,
+    'cluster-recheck-interval=60s',
+  ],
+  [
+    'sets them in a cluster that migrate.sh has created',
+    true,
+    'stonith-enabled=false dc-deadtime=3s no-quorum-policy=ignore cluster-recheck-interval=60s',
+  ],
+])('an update of the plan %s', (_, isOwnCluster, expected) => {
+  const code =
+    'set_cluster_properties stonith-enabled=false dc-deadtime=3s no-quorum-policy=ignore cluster-recheck-interval=60s';
+  const settings = 'stonith-enabled=true no-quorum-policy=freeze';
+  expect(listQueuedProperties(isOwnCluster, settings, code)).toEqual([`set ${expected}`]);
+});
+
+it.skipIf(!requireTool('crm_attribute'))('an update keeps the load-threshold of the administrator', () => {
+  const code = 'set_cluster_properties stonith-enabled=false cluster-delay=5s load-threshold=400%';
+  expect(listQueuedProperties(false, 'load-threshold=60%', code)).toEqual([
+    'set stonith-enabled=false cluster-delay=5s',
+  ]);
+});
+
+const unfenced = 'dc-deadtime=3s cluster-delay=5s load-threshold=400% transition-delay=100ms';
+it.skipIf(!requireTool('crm_attribute')).each([
+  [
+    'unsets what an earlier plan without fencing has left',
+    true,
+    unfenced,
+    ['unset dc-deadtime', 'unset cluster-delay', 'unset load-threshold', 'unset transition-delay'],
+  ],
+  ['keeps other values', true, 'dc-deadtime=30s cluster-delay=45s', []],
+  ['keeps the values in the cluster of the administrator', false, unfenced, []],
+])('a plan without those properties %s', (_, isOwnCluster, settings, queued) => {
+  const code = 'plan=(); remove_properties_of_earlier_plan';
+  expect(listQueuedProperties(isOwnCluster, settings, code)).toEqual(queued);
 });
