@@ -77,6 +77,8 @@ export const roleFile = '/run/roles';
 
 /** With this file, the unit pool takes 20 s to stop. It then deletes the file, if a VIP has answered meanwhile. */
 export const slowStopFile = '/run/slow-stop';
+/** With this file, the next stop of haproxy takes 8 s, which is longer than Pacemaker waits. */
+export const slowFollowerFile = '/run/slow-follower';
 
 /** The VIPs of the form `keywords`, in the order of its instances. */
 export const vipByKeyword = {
@@ -204,6 +206,7 @@ export const forms: Readonly<Record<string, Form>> = {
       'nginx.service.d/slow.conf': `[Service]\nExecStartPre=/bin/sh -c 'sleep 3; ip -br address show to ${web.vip} >${earlyVipFile}'\n`,
       'keepalived.service.d/order.conf': '[Unit]\nAfter=nginx.service api.service pool.service\n',
       'haproxy.service.d/10-pause.conf': '[Service]\nRestartSec=2\n',
+      'haproxy.service.d/slow.conf': `[Service]\nExecStop=/bin/sh -c 'test ! -e ${slowFollowerFile} || { rm ${slowFollowerFile}; sleep 8; }'\n`,
       'api.service': writeServerUnit(8081, 'Restart=always', 'RestartSec=5'),
       'pool.service': writeServerUnit(
         8082,

@@ -1,6 +1,6 @@
 // The events that only the managed form has.
 import { brokenService, type GateEvent, inTurn, onPeer, run, type Target, takeNodeOut } from './event.ts';
-import { earlyVipFile, slowStopFile } from './forms.ts';
+import { earlyVipFile, slowFollowerFile, slowStopFile } from './forms.ts';
 
 export const onlyOn = (target: Target): NonNullable<GateEvent['only']> => ({ target, forms: ['managed'] });
 
@@ -84,6 +84,12 @@ export const serviceEvents: Readonly<Record<string, GateEvent>> = {
     cause: leaveSlowly,
     disablesNode: true,
     inspection: printFaultsOfSlowStop,
+    only: onlyOn('active'),
+  },
+  // The stop on the peer times out when the VIP returns. After that failure has expired, haproxy must not count as running.
+  'slow-follower': {
+    cause: inTurn(onPeer(run(`touch ${slowFollowerFile}`)), takeNodeOut),
+    disablesNode: true,
     only: onlyOn('active'),
   },
   // Pacemaker must remember an exit that it cannot handle at once. Nobody else starts pool in the cluster.
