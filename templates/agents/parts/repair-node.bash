@@ -67,6 +67,14 @@ retry_failed_start() { # RESOURCE
   timeout 5 crm_resource --cleanup --force --resource "$1" >/dev/null
 }
 
+# Pacemaker goes on after a stop with on-fail=ignore has failed. But when that failure expires, the unit counts as
+# running again. It would then be restarted on the active node, or never be started here. A probe records the truth.
+confirm_late_stop() { # RESOURCE UNIT
+  [[ $(systemctl is-active -- "$2") == @(inactive|failed) ]] || return 0
+  echo "$2 has stopped too late for Pacemaker, which probes it again."
+  timeout 5 crm_resource --refresh --force --resource "$1" --node "$self" >/dev/null
+}
+
 # Without fencing, nothing stops the VIPs of a node whose Pacemaker has failed for good, and its peer starts them too.
 # ARP finds only IPv4 VIPs, so the others go when the peer has all of those.
 give_up_orphaned_vips() { # EPOCH, which is empty if Pacemaker does not answer

@@ -6,6 +6,7 @@
 #                                      leaving. Without any, it is "unprobed" if a peer has joined and no node is
 #                                      offline, and otherwise "none".
 #   banned ID                          This VIP has failed to start on all online nodes, and no VIP of its group runs.
+#   unstopped ID UNIT                  The last operation of this unit here is a failed stop, but it has no fail count.
 describe_cluster() {
   # shellcheck disable=SC2016 # awk expands it
   local program='
@@ -15,11 +16,14 @@ describe_cluster() {
     /<(primitive|lrm_resource) / { id = value("type") ~ ENVIRON["agents"] ? value("id") : "" }
     id && /<primitive / { ids[++count] = id; agent[id] = value("type"); group_of[id] = group ? group : id }
     /<\/primitive>/ { id = "" }
-    /<node_state / { node = value("crmd") ~ /^(offline|0)$/ ? "" : value("uname") }
+    /<node_state / { node = value("crmd") ~ /^(offline|0)$/ ? "" : value("uname"); is_here = node == ENVIRON["self"] }
     /<node_state / { if (node) online++; else { offline++; print "offline", value("uname") } }
-    node && node != ENVIRON["self"] && /<node_state | name="shutdown"/ { phases = phases value("(join|value)") }
+    node && !is_here && /<node_state | name="shutdown"/ { phases = phases value("(join|value)") }
     id && / name="ip"/ { vips[id] = vips[id] " " value("value") }
     node && / name="last-failure-/ { failures[value("name")]++ }
+    is_here && / name="fail-count-/ { split(value("name"), parts, "#"); counted[parts[1]] }
+    /<lrm_resource / { service = value("id"); unit = is_here && / class="systemd"/ ? value("type") : "" }
+    unit && /_last_0"/ && value("operation") == "stop" && value("rc-code") !~ /^(0|193)$/ { unstopped[service] = unit }
     id && node && /<lrm_rsc_op .*_(last|migrate_to|migrate_from)_0"/ {
       copy = id "@" node
       call = value("call-id") == -1 ? 2 ^ 31 : value("call-id") + 0 # A pending operation is the latest.
@@ -31,6 +35,7 @@ describe_cluster() {
       for (copy in stop)
         if (stop[copy]) stops[id_of[copy]] = stops[id_of[copy]] stop[copy] ","
         else running[id_of[copy]] = running[id_of[copy]] (is_moving[copy] ? "?" : copy)
+      for (id in unstopped) if (!(("fail-count-" id) in counted)) print "unstopped", id, unstopped[id]
       no_stops = online > 1 && !offline ? "unprobed" : "none" # A node that starts alone has no state for its peers.
       for (at = 1; at <= count; at++) {
         id = ids[at]
@@ -74,7 +79,7 @@ should_defend_vips() {
 # sending to the node that has stopped it. So each new stop on another node causes an announcement. So does a peer that
 # stops or restarts Pacemaker and has not yet probed the VIP, because a Keepalived may have held it there.
 watch_cluster() {
-  local kind id stops vips epoch is_whole own stopped first_own=() interval=5
+  local kind id unit stops vips epoch is_whole own stopped first_own=() interval=5
   local -A announced
   while true; do
     sleep "$interval" # A script with `killall sleep` must not end the loop.
@@ -82,11 +87,12 @@ watch_cluster() {
     find_own_name
     epoch='' is_whole=yes own=() stopped=() interval=5
     # shellcheck disable=SC2206 # one word for each VIP
-    while read -r kind id _ _ stops vips; do
+    while read -r kind id unit _ stops vips; do
       case $kind in
         epoch) epoch=$id ;;
         offline) is_whole=no ;;
         banned) retry_failed_start "$id" </dev/null ;;
+        unstopped) confirm_late_stop "$id" "$unit" </dev/null ;;
         own)
           own+=($vips)
           if [[ $stops != none && $stops != "${announced[$id]}" ]]; then stopped+=($vips) announced[$id]=$stops; fi

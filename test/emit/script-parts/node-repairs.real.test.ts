@@ -34,6 +34,19 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
     expect(await listCalls(silentPeer, '{ retry_failed_start r; echo returned >&2; }')).toEqual(['returned']);
   });
 
+  const lateStop = `class=systemd agent=haproxy lb1='online stop 1 1' state=inactive at[2]="lb1='online monitor 7 1'"
+    systemctl() { echo $state; }`;
+  it.concurrent.each([
+    ['has a unit probed that has stopped too late', '', ['--refresh --force --resource r --node lb1']],
+    ['waits while that unit is still stopping', 'state=deactivating', []],
+    ['keeps the fail count of that unit', 'counted=lb1', []],
+    ['leaves a unit that has stopped in time', `lb1='online stop 0 1'`, []],
+    ['leaves a unit whose stop is pending', `lb1='online stop 193 1'`, []],
+    ['leaves a late stop on the peer to the peer', `lb1='online start 0 1' lb2='online stop 1 2'`, []],
+  ])('%s', async (_, code, calls) => {
+    expect(await listCalls(`${lateStop}; ${code}`)).toEqual(calls);
+  });
+
   const deletion = 'ip addr del 10.0.0.50/24 dev eth0';
   it.concurrent.each([
     ['has a deleted VIP probed', deletion, ['--refresh --force --resource r --node lb1']],

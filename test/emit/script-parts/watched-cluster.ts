@@ -16,17 +16,18 @@ until ip -6 route show table local | grep -q ff00 && ip -n client -6 route show 
 ${loadOwnAddressProgram}
 printf '%s\\n' 'ring0_addr: 10.0.0.5' 'ring0_addr: 10.0.0.6' >/run/corosync.conf; echo numbered eth0 >"$settings"
 policy=ignore maintenance=false ip_parameter='10.0.0.50/24%eth0:web 2001:db8::50'
-agent=vip lb1='online start 0 1' lb2='online stop 0 2' lb3='offline start 0 3'
+class=ocf agent=vip lb1='online start 0 1' lb2='online stop 0 2' lb3='offline start 0 3'
 print_node() { # NAME STATE OPERATION STATUS KEY [CALL-OF-MIGRATION]
   if [[ $2 == unseen ]]; then return; fi
   if [[ $2 == unprobed ]]; then printf '<node_state uname="%s" crmd="online"/>' "$1"; return; fi
-  printf '<node_state join="'"\${join[\${1#lb}]:-member}"'" uname="%s" crmd="%s"><lrm><lrm_resources><lrm_resource id="r" type="'$agent'">
+  printf '<node_state join="'"\${join[\${1#lb}]:-member}"'" uname="%s" crmd="%s"><lrm><lrm_resources><lrm_resource id="r" class="'$class'" type="'$agent'">
     <lrm_rsc_op id="r_last_0" operation="%s" rc-code="%s" transition-key="%s" call-id="9"/>
     <lrm_rsc_op id="r_migrate_from_0" operation="migrate_from" rc-code="0" transition-key="0" call-id="%d"/>
     <lrm_rsc_op id="r_monitor_10000" operation="monitor" rc-code="0" transition-key="0" call-id="20"/>
     </lrm_resource></lrm_resources></lrm>' "$@"
   printf '<transient_attributes id="t"><instance_attributes id="u"><nvpair id="v" name="%s" value="1"/>
     </instance_attributes></transient_attributes></node_state>' "$([[ $failed == *$1* ]] && echo last-failure-r#start_0
+    [[ $counted == "$1" ]] && echo fail-count-r#monitor_10000
     [[ $leaving == "$1" ]] && echo shutdown)"
 }
 export CIB_file=/run/cib.xml
