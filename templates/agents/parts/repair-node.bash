@@ -58,19 +58,21 @@ resume_saving_of_cib() { # CURRENT-EPOCH
   pkill -PIPE -x pacemaker-based && crm_attribute --name last-lrm-refresh --update "$(date +%s)"
 }
 
+is_retry_due() { ((SECONDS >= ${next_retry[$1]:-0})) && next_retry[$1]=$((SECONDS + 15)); } # RESOURCE
+
 # Pacemaker would wait for at least a minute. Each attempt can move a disk, so a node makes one every 15 s.
 # The cleanup covers all nodes, because one that stayed banned could not take over later. A silent peer would hold
 # up the command, and with it the defence of the other VIPs, for a minute.
 retry_failed_start() { # RESOURCE
-  if ((SECONDS < ${next_retry[$1]:-0})); then return; fi
-  next_retry[$1]=$((SECONDS + 15))
+  is_retry_due "$1" || return
   timeout 5 crm_resource --cleanup --force --resource "$1" >/dev/null
 }
 
 # Pacemaker goes on after a stop with on-fail=ignore has failed. But when that failure expires, the unit counts as
 # running again. It would then be restarted on the active node, or never be started here. A probe records the truth.
 confirm_late_stop() { # RESOURCE UNIT
-  [[ $(systemctl is-active -- "$2") == @(inactive|failed) ]] || return 0
+  if [[ $(systemctl is-active -- "$2") != @(inactive|failed) ]] || has_property maintenance-mode true; then return; fi
+  is_retry_due "$1" || return
   echo "$2 has stopped too late for Pacemaker, which probes it again."
   timeout 5 crm_resource --refresh --force --resource "$1" --node "$self" >/dev/null
 }

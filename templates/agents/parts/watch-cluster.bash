@@ -6,7 +6,8 @@
 #                                      leaving. Without any, it is "unprobed" if a peer has joined and no node is
 #                                      offline, and otherwise "none".
 #   banned ID                          This VIP has failed to start on all online nodes, and no VIP of its group runs.
-#   unstopped ID UNIT                  The last operation of this unit here is a failed stop, but it has no fail count.
+#   unstopped ID UNIT                  The last operation of this unit here is a failed stop with on-fail=ignore, and
+#                                      it has no fail count.
 describe_cluster() {
   # shellcheck disable=SC2016 # awk expands it
   local program='
@@ -22,8 +23,11 @@ describe_cluster() {
     id && / name="ip"/ { vips[id] = vips[id] " " value("value") }
     node && / name="last-failure-/ { failures[value("name")]++ }
     is_here && / name="fail-count-/ { split(value("name"), parts, "#"); counted[parts[1]] }
-    /<lrm_resource / { service = value("id"); unit = is_here && / class="systemd"/ ? value("type") : "" }
-    unit && /_last_0"/ && value("operation") == "stop" && value("rc-code") !~ /^(0|193)$/ { unstopped[service] = unit }
+    /<(primitive|lrm_resource) / { service = value("id"); unit = / class="systemd"/ ? value("type") : "" }
+    unit && /<op .*name="stop"/ && / on-fail="ignore"/ { ignores_stop[service] = 1 }
+    is_here && ignores_stop[service] && /_last_0"/ && / operation="stop"/ && value("rc-code") !~ /^(0|193)$/ {
+      unstopped[service] = unit
+    }
     id && node && /<lrm_rsc_op .*_(last|migrate_to|migrate_from)_0"/ {
       copy = id "@" node
       call = value("call-id") == -1 ? 2 ^ 31 : value("call-id") + 0 # A pending operation is the latest.

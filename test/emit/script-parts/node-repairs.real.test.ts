@@ -34,11 +34,17 @@ describe.runIf(canWatchCluster)('kp2pcm-own-address', () => {
     expect(await listCalls(silentPeer, '{ retry_failed_start r; echo returned >&2; }')).toEqual(['returned']);
   });
 
-  const lateStop = `class=systemd agent=haproxy lb1='online stop 1 1' state=inactive at[2]="lb1='online monitor 7 1'"
-    systemctl() { echo $state; }`;
+  const lateStop = `class=systemd agent=haproxy lb1='online stop 1 1' state=inactive
+    unset SECONDS; systemctl() { echo $state; }`;
   it.concurrent.each([
-    ['has a unit probed that has stopped too late', '', ['--refresh --force --resource r --node lb1']],
+    [
+      'has a unit probed that has stopped too late, but not at each look',
+      '',
+      ['--refresh --force --resource r --node lb1'],
+    ],
     ['waits while that unit is still stopping', 'state=deactivating', []],
+    ['keeps a failed stop of a unit that Pacemaker does not ignore', 'on_fail=block', []],
+    ['leaves a unit in maintenance mode', 'maintenance=true', []],
     ['keeps the fail count of that unit', 'counted=lb1', []],
     ['leaves a unit that has stopped in time', `lb1='online stop 0 1'`, []],
     ['leaves a unit whose stop is pending', `lb1='online stop 193 1'`, []],

@@ -38,7 +38,8 @@ write_cib() {
 <nvpair id="d" name="no-quorum-policy" value="$policy"/>
 <nvpair id="e" name="maintenance-mode" value="$maintenance"/></cluster_property_set></crm_config><nodes/>
 <resources>
-<primitive id="r" class="ocf" provider="kp2pcm" type="$agent">
+<primitive id="r" class="$class" $([[ $class == ocf ]] && echo 'provider="kp2pcm"') type="$agent">
+<operations><op id="o" name="stop" interval="0s" on-fail="\${on_fail:-ignore}"/></operations>
 <instance_attributes id="a">
 <nvpair id="b" name="ip" value="$ip_parameter"/>
 <nvpair id="f" name="nic" value="eth0"/></instance_attributes></primitive></resources>
