@@ -125,7 +125,7 @@ set_cluster_properties() { # NAME=VALUE...
       set+=("$wanted")
     elif [[ $kept != "$wanted" ]]; then
       warn "The cluster keeps its setting $kept. The plan would set $wanted."
-      if [[ $wanted == *-enabled=false ]]; then keeps_fencing=yes; fi
+      if [[ $wanted == *-enabled=false && ${kept,,} != *=@(false|no|off|n|0) ]]; then keeps_fencing=yes; fi
     fi
   done
   if ((${#set[@]} > 0)); then queue_cib_command pcs -f "$NEW_CIB" property set "${force[@]}" "${set[@]}"; fi

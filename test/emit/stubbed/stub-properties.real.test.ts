@@ -69,6 +69,11 @@ it.skipIf(!requireTool('crm_attribute'))('an update keeps the load-threshold of 
   ]);
 });
 
+it.skipIf(!requireTool('crm_attribute'))('a cluster whose fencing is `off` gets the short timers', () => {
+  const code = 'set_cluster_properties stonith-enabled=false dc-deadtime=3s';
+  expect(listQueuedProperties(false, 'stonith-enabled=off', code)).toEqual(['set dc-deadtime=3s']);
+});
+
 const unfenced = 'dc-deadtime=3s cluster-delay=5s load-threshold=400% transition-delay=100ms';
 it.skipIf(!requireTool('crm_attribute')).each([
   [
