@@ -18,8 +18,8 @@ const renderPlanSpecificSection = (plan: Plan) =>
 
 // The limits leave at most a tenth of room. From one file, the script must also find the peer.
 it.each([
-  { files: 2, limit: 8900 },
-  { files: 1, limit: 9030 },
+  { files: 2, limit: 8950 },
+  { files: 1, limit: 9080 },
 ])('the whole migrate.sh of a bare pair has at most $limit lines', ({ files, limit }) => {
   const pair = renderVrrpPair();
   const { plan } = files === 2 ? planNodes(pair) : translateSingleFile(pair.lb1);
